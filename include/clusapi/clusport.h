@@ -140,7 +140,8 @@ typedef struct CLUSPORT_OPTIONS {
      * incidents. Deletions have none. clusport-events(7) has each kind.
      * While the node has only the last known states, as without quorum, the port delivers nothing,
      * and ClusportGetPosition() returns ERROR_IO_PENDING. But a port that asks for "port.stale"
-     * gets its snapshot at once, and must not act on it before "port.current". */
+     * gets its snapshot at once, and must not act on it before "port.current". For more than
+     * 64 MiB, the creation or the call for an event returns ERROR_NOT_ENOUGH_QUOTA. */
     BOOL fSnapshot;
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or
      * "" stands for the current one. If the cluster has a different history by now, the port first
@@ -154,7 +155,9 @@ typedef struct CLUSPORT_OPTIONS {
     /* With a format the port also writes each event as text, in which other objects have their
      * names: see pszFormatted and ClusportGetEvents(). It reads the names when it is created, and
      * follows their changes whatever its filters are. A call for an event may then wait for the
-     * name of a user, and once for the service after a loss or a snapshot that was held back. */
+     * name of a user, and once for the service after a loss or a snapshot that was held back. A
+     * filter with a selection or an object reads only its own groups. An event waits up to 3
+     * seconds for any other name, and then comes without it. */
     DWORD dwFormat;
 } CLUSPORT_OPTIONS;
 

@@ -22,6 +22,7 @@ enum object_part {
     PART_STATUS_INFORMATION,
     PART_LAST_CHECK,
     PART_EXPRESSION,
+    PART_GROUP_ID, /* of a resource; only the library asks for it */
     PART_STRING_END,
     PART_FIRST_LIST = 32,
     PART_RESOURCES = PART_FIRST_LIST,

@@ -48,10 +48,23 @@ bool event_names_need_kind(const struct event_names *t, enum change_kind kind)
     }
 }
 
+static const char *find_name_or_blank(const struct event_names *t, const char *id)
+{
+    if (!*id)
+        return "";
+    const char *name = t->learned ? map_get(t->learned, id) : NULL;
+    return name ? name : name_list_find(t->read, id);
+}
+
 const char *event_names_find(const struct event_names *t, const char *id)
 {
-    const char *name = t->learned && *id ? map_get(t->learned, id) : NULL;
-    return name || !*id ? name : name_list_find(t->read, id);
+    const char *name = find_name_or_blank(t, id);
+    return name && *name ? name : NULL;
+}
+
+bool event_names_lack(const struct event_names *t, const char *id)
+{
+    return !find_name_or_blank(t, id);
 }
 
 int event_names_set_cluster(struct event_names *t, const char *name)
@@ -77,6 +90,11 @@ static int event_names_set(struct event_names *t, const char *id, const char *na
         return -ENOMEM;
     TAKE_PTR(copy);
     return 0;
+}
+
+int event_names_add(struct event_names *t, const char *id, const char *name)
+{
+    return event_names_lack(t, id) ? event_names_set(t, id, name) : 0;
 }
 
 /* A deleted object keeps its name until the next transaction, because later events of the same one

@@ -10,13 +10,7 @@
 #include "event/columns.h"
 #include "event/event.h"
 #include "lib/api.h"
-#include "lib/read_objects.h"
-
-/* The port reads the present names once, and then learns from the changes that it passes, whatever
- * its filters are. A question for a single name would come too late for a deleted object.
- *
- * The service and the database of accounts may be slow, so they are asked without the port's
- * lock. */
+#include "lib/port_names.h"
 
 #define LARGEST_BATCH (1u << 20) /* ClusportGetEvents() adds no event to so many bytes */
 
@@ -27,16 +21,10 @@ struct account_name {
 
 /* The port's lock protects the fields that change. */
 struct notify_format {
-    struct port_source source; /* passes the reader's changes on to the port */
-    struct port_source *reader;
-    uint64_t naming_kinds[PORT_KIND_WORDS];
-    DWORD form;                 /* CLUSPORT_FORMAT_* without the flags */
-    bool has_foreign_users;     /* local accounts do not apply */
-    struct api_object *cluster; /* a reference */
-    struct event_names names;
-    bool lacks_names;          /* changes of names may have been missed */
-    uint64_t asked_generation; /* the connection that was asked for them since then */
-    struct account_name user;  /* the last one, because events come in bursts */
+    DWORD form;             /* CLUSPORT_FORMAT_* without the flags */
+    bool has_foreign_users; /* local accounts do not apply */
+    struct port_names names;
+    struct account_name user; /* the last one, because events come in bursts */
 };
 
 static DWORD form_of_format(DWORD format)
@@ -54,137 +42,32 @@ void notify_format_destroy(struct notify_format *f)
 {
     if (!f)
         return;
-    event_names_fini(&f->names);
-    object_unref(f->cluster);
+    port_names_fini(&f->names);
     free(f);
 }
 
-/* ---- names of objects ---- */
-
-static void note_missed_names(struct notify_format *f)
-{
-    f->lacks_names = true;
-    f->asked_generation = 0;
-}
-
-static enum port_source_result on_port_wants_change(struct port_source *s, uint64_t from,
-                                                    const uint64_t *kinds, const void **ret,
-                                                    size_t *ret_size, uint64_t *ret_next)
-{
-    struct notify_format *f = container_of(s, struct notify_format, source);
-    uint64_t all[PORT_KIND_WORDS];
-    struct change c;
-    for (size_t i = 0; i < PORT_KIND_WORDS; i++)
-        all[i] = kinds[i] | f->naming_kinds[i];
-    const enum port_source_result result =
-        f->reader->methods->next(f->reader, from, all, ret, ret_size, ret_next);
-    if (result == SOURCE_RECORD && filter_has_kind(f->naming_kinds, change_peek_kind(*ret)) &&
-        change_decode(*ret, *ret_size, &c) == 0 && event_names_learn(&f->names, &c) < 0)
-        note_missed_names(f);
-    return result;
-}
-
-/* Returns the types of the objects that the events of these kinds can name by their ids. */
-static uint32_t types_named_by(const uint64_t *kinds, DWORD form)
-{
-    const bool is_text = form == CLUSPORT_FORMAT_TEXT || form == CLUSPORT_FORMAT_SHORT_TEXT;
-    uint32_t types = 1u << OBJECT_CLUSTER | 1u << OBJECT_NODE;
-    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
-        if (!filter_has_kind(kinds, kind))
-            continue;
-        if (change_kind_info(kind)->object == OBJECT_RESOURCE ||
-            event_type_of_ids(kind) == OBJECT_GROUP)
-            types |= 1u << OBJECT_GROUP;
-        if (is_text && event_type_of_ids(kind) == OBJECT_RESOURCE)
-            types |= 1u << OBJECT_RESOURCE;
-    }
-    return types;
-}
-
-/* Returns a reference to another port's list with these names, or NULL. */
-static struct name_list *find_equal_name_list(const char *pairs, size_t size)
-{
-    struct name_list *found = NULL;
-    for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
-        pthread_mutex_lock(&p->lock);
-        if (!found && p->format && name_list_equals(p->format->names.read, pairs, size))
-            found = name_list_ref(p->format->names.read);
-        pthread_mutex_unlock(&p->lock);
-    }
-    return found;
-}
-
-/* Fills a table that has only its types. The cluster is the first object of the answer. */
-static uint32_t read_event_names(struct api_object *cluster, struct event_names *names)
-{
-    static const DWORD parts[] = {ClusportPartId, ClusportPartName};
-    const CLUSPORT_QUERY query = {.cbSize = sizeof(query),
-                                  .dwTypes = names->types,
-                                  .pdwParts = parts,
-                                  .cParts = ARRAY_SIZE(parts)};
-    _cleanup_free_ CLUSPORT_OBJECTS *all = NULL;
-    const uint32_t error = read_objects(cluster, &query, &all);
-    if (error != 0)
-        return error;
-    if (all->cOfType[OBJECT_CLUSTER] > 0 && event_names_set_cluster(names, all->ppszParts[1]) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    names->read = find_equal_name_list(all->pTexts, all->cbTexts);
-    if (!names->read)
-        names->read = name_list_create(all->pTexts, all->cbTexts, all->cObjects);
-    return names->read ? 0 : ERR_NOT_ENOUGH_MEMORY;
-}
-
-/* Replaces the port's names by the present ones. It releases the lock in the meantime. */
-static uint32_t renew_names_locked(struct notify_port *p)
-{
-    struct notify_format *f = p->format;
-    struct event_names present = {.types = f->names.types};
-    pthread_mutex_unlock(&p->lock);
-    const uint32_t error = read_event_names(f->cluster, &present);
-    pthread_mutex_lock(&p->lock);
-    event_names_fini(error == 0 ? &f->names : &present);
-    if (error == 0) {
-        f->names = present;
-        f->lacks_names = false;
-    }
-    return error;
-}
-
 uint32_t notify_format_attach(struct notify_port *p, struct api_object *cluster, DWORD format,
+                              const struct port_registration *filters, size_t count,
                               bool begins_later)
 {
-    static const struct port_source_methods methods = {.next = on_port_wants_change};
     char address[SESSION_ADDRESS_SIZE];
     struct notify_format *f = calloc(1, sizeof(*f));
     if (!f)
         return ERR_NOT_ENOUGH_MEMORY;
     session_address(cluster->session, address);
-    handle_ref(&cluster->handle);
-    *f = (struct notify_format){.source.methods = &methods,
-                                .reader = &p->reader.source,
-                                .form = form_of_format(format),
-                                .has_foreign_users = *address || form_of_format(format) != format,
-                                .cluster = cluster};
+    f->form = form_of_format(format);
+    f->has_foreign_users = *address || f->form != format;
     pthread_mutex_lock(&p->lock);
     p->format = f;
-    p->source = &f->source;
-    f->names.types = p->port ? types_named_by(p->port->kinds, f->form) : 0;
-    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
-        if (event_names_need_kind(&f->names, kind))
-            filter_add_kind(f->naming_kinds, kind);
-    const uint32_t error = renew_names_locked(p);
-    f->lacks_names = begins_later;
+    const uint32_t error =
+        port_names_attach_locked(&f->names, p, cluster, f->form, filters, count, begins_later);
     pthread_mutex_unlock(&p->lock);
-    return begins_later ? 0 : error;
+    return error;
 }
 
-/* The port's own events do not wait for names, because they may say that the service is silent. */
-static bool must_renew_names(const struct notify_format *f, const struct change *c)
+const struct event_names *notify_format_names(const struct notify_format *f)
 {
-    if (!f->lacks_names || c->kind == CHANGE_NONE)
-        return false;
-    const uint64_t generation = session_generation(f->cluster->session);
-    return generation != 0 && generation != f->asked_generation;
+    return &f->names.table;
 }
 
 /* ---- names of users ---- */
@@ -195,7 +78,7 @@ static bool must_look_up_user(const struct notify_format *f, const struct change
            event_is_by_local_user(c);
 }
 
-/* Finds the account's name, or "uid N". It releases the lock in the meantime. */
+/* Finds the account's name, or "uid N". That may be slow, so it releases the lock meanwhile. */
 static void name_event_user_locked(struct notify_port *p, uint32_t uid)
 {
     struct account_name name = {.uid = uid};
@@ -227,22 +110,22 @@ uint32_t notify_format_wait_and_lock(struct notify_port *p, DWORD milliseconds,
 {
     struct notify_format *f = p->format;
     for (;;) {
-        const uint32_t error = notify_port_wait_and_lock(p, milliseconds, ret);
+        uint32_t error = notify_port_wait_and_lock(p, milliseconds, ret);
         if (error != 0)
             return error;
-        const bool renews = must_renew_names(f, &ret->change);
         const uint32_t uid = ret->change.actor.uid;
-        if (!renews && !must_look_up_user(f, &ret->change))
-            return 0;
-        notify_port_unlock(p, false);
-        pthread_mutex_lock(&p->lock);
-        if (renews) {
-            f->asked_generation = session_generation(f->cluster->session);
-            renew_names_locked(p); /* after a failure the old names are better than no event */
-        } else {
+        if (port_names_lack(&f->names, p, &ret->change)) {
+            error = port_names_fetch_locked(&f->names, p, &ret->change);
+        } else if (must_look_up_user(f, &ret->change)) {
+            notify_port_unlock(p, false);
+            pthread_mutex_lock(&p->lock);
             name_event_user_locked(p, uid);
+        } else {
+            return 0;
         }
         pthread_mutex_unlock(&p->lock);
+        if (error != 0)
+            return error;
     }
 }
 
@@ -252,13 +135,10 @@ static bool prepare_event_locked(struct notify_port *p, const struct port_notifi
 {
     struct notify_format *f = p->format;
     *ret = (struct event){.notification = n,
-                          .names = &f->names,
+                          .names = &f->names.table,
                           .history = n->new_history ? notify_rollback_history_locked(p) : "",
                           .user = notify_format_user_locked(p, &n->change)};
-    if (n->lost_first)
-        note_missed_names(f);
-    /* A port that reads old changes learns here of objects that are gone by now. */
-    return n->change.kind == CHANGE_NONE || event_names_learn(&f->names, &n->change) == 0;
+    return port_names_advance(&f->names, n);
 }
 
 void notify_format_append_locked(struct notify_port *p, const struct port_notification *n,
@@ -324,7 +204,7 @@ static DWORD fill_batch_locked(struct notify_port *p, struct port_notification *
         count++;
         if (!notify_port_next_locked(p, n) || is_notice || count >= max ||
             b->size >= LARGEST_BATCH || n->change.kind == CHANGE_NONE ||
-            n->change.initial != is_initial || must_renew_names(p->format, &n->change) ||
+            n->change.initial != is_initial || port_names_lack(&p->format->names, p, &n->change) ||
             must_look_up_user(p->format, &n->change))
             return count;
     }

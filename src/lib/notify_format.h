@@ -2,6 +2,7 @@
 #ifndef LIB_NOTIFY_FORMAT_H
 #define LIB_NOTIFY_FORMAT_H
 
+#include "event/names.h"
 #include "lib/notify_port.h"
 
 /* A port with a format writes its events as JSON or text. For that it follows the names of objects
@@ -11,7 +12,9 @@ bool notify_format_is_known(DWORD format);
 /* Gives a new port its format, and reads the names. With `begins_later` it reads them again before
  * its first event. Returns a Win32 code. The caller holds no lock. */
 uint32_t notify_format_attach(struct notify_port *p, struct api_object *cluster, DWORD format,
+                              const struct port_registration *filters, size_t count,
                               bool begins_later);
+const struct event_names *notify_format_names(const struct notify_format *f);
 void notify_format_destroy(struct notify_format *f); /* accepts NULL */
 
 /* Works like notify_port_wait_and_lock(), and fetches what the notification's format needs. */

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify_format.h"
+#include "windows/last_error.h"
 
 /* A port has registrations and a position (src/port), a reader that gets the changes from the feed
  * or the journal, and threads that wait for the next notification.
@@ -416,8 +417,10 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
 {
     struct port_reader *r = &p->reader;
 
-    if (p->awaits_snapshot)
-        return PORT_EMPTY;
+    if (p->awaits_snapshot) {
+        *ret_error = p->is_snapshot_too_large ? ERR_NOT_ENOUGH_QUOTA : 0;
+        return p->is_snapshot_too_large ? PORT_UNAVAILABLE : PORT_EMPTY;
+    }
     if (r->state == FETCH_FAILED && p->retry_ns <= clock_now_ns(CLOCK_MONOTONIC))
         port_reader_retry(r);
     if (p->port->lacks_groups && (*ret_error = notify_selection_trace_locked(p)) != 0)
@@ -483,6 +486,8 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds,
         if (result == PORT_NOTIFICATION)
             return 0;
         if (result == PORT_UNAVAILABLE && error != 0) {
+            if (p->is_snapshot_too_large)
+                reason_set("the snapshot is too large; ask for fewer kinds or objects");
             port_reader_retry(&p->reader); /* the next call reads it again */
             break;
         }

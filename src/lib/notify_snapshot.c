@@ -115,7 +115,8 @@ uint32_t notify_snapshot_await(struct notify_port *p)
 
 static bool awaits_snapshot_locked(const struct notify_port *p, const struct session *s)
 {
-    return p->state == NOTIFY_BOUND && p->session->session == s && p->awaits_snapshot;
+    return p->state == NOTIFY_BOUND && p->session->session == s && p->awaits_snapshot &&
+           !p->is_snapshot_too_large;
 }
 
 /* Returns whether the port waits, and adds its filters if so. */
@@ -147,7 +148,8 @@ static void begin_at_snapshot_locked(struct notify_port *p, struct notify_snapsh
     notify_port_changed_locked(p);
 }
 
-/* Returns false if the states are unknown. After any other failure the port just keeps waiting. */
+/* Returns false if the states are unknown. The program hears of a snapshot that is too large. After
+ * any other failure the port just keeps waiting. */
 static bool supply_snapshot(struct notify_port *p, struct session *s,
                             struct notify_snapshot *snapshot)
 {
@@ -155,8 +157,14 @@ static bool supply_snapshot(struct notify_port *p, struct session *s,
     struct notify_feed_state state;
     if (generation == 0 || notify_read_feed_state(s, generation, &state) != 0 || state.lacks_states)
         return false;
-    if (notify_snapshot_read(s, snapshot) != 0 || session_catch_up(s, generation) != 0 ||
-        session_generation(s) != generation)
+    const uint32_t error = notify_snapshot_read(s, snapshot);
+    if (error == ERR_NOT_ENOUGH_QUOTA) {
+        pthread_mutex_lock(&p->lock);
+        p->is_snapshot_too_large = true;
+        notify_port_changed_locked(p);
+        pthread_mutex_unlock(&p->lock);
+    }
+    if (error != 0 || session_catch_up(s, generation) != 0 || session_generation(s) != generation)
         return true;
     pthread_mutex_lock(&p->lock);
     if (awaits_snapshot_locked(p, s) && p->generation == generation)

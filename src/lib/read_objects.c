@@ -9,7 +9,7 @@
 #define MAX_PARTS 32
 #define MAX_READS 5 /* attempts to get all pages of an answer at one revision */
 
-_Static_assert(ClusportPartExpression + 1 == PART_STRING_END &&
+_Static_assert(ClusportPartExpression + 1 == PART_GROUP_ID &&
                    ClusportPartValue + 1 == PART_LIST_END,
                "the parts have the numbers of the API");
 
@@ -125,7 +125,8 @@ static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_PAR
                                  .name = given->pszName ? given->pszName : "",
                                  .parts = parts,
                                  .part_count = given->cParts};
-    if (!object_query_is_valid(ret) || !text_is_utf8(ret->name, strlen(ret->name)))
+    if (!object_query_is_valid(ret) || memchr(parts, PART_GROUP_ID, given->cParts) ||
+        !text_is_utf8(ret->name, strlen(ret->name)))
         return false;
     const bool is_too_long = utf16_length(ret->name) >= RPC_MAX_STRING_UNITS;
     if (object_query_is_for_key(ret))
@@ -135,20 +136,13 @@ static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_PAR
     return true;
 }
 
-uint32_t read_objects(struct api_object *cluster, const CLUSPORT_QUERY *given,
-                      CLUSPORT_OBJECTS **ret)
+uint32_t read_objects(struct api_object *cluster, const struct object_query *q,
+                      const struct selection *selection, CLUSPORT_OBJECTS **ret)
 {
-    _cleanup_(selection_destroyp) struct selection *selection = NULL;
     struct objects_answer answer = {0};
-    struct object_query q;
-    uint8_t parts[MAX_PARTS];
-    if (!ret || !take_object_query(given, parts, &q))
-        return ERR_INVALID_PARAMETER;
-    uint32_t error = selection_from_program(given->pSelection, &selection);
+    uint32_t error = read_queried_objects(cluster, q, selection, &answer);
     if (error == 0)
-        error = read_queried_objects(cluster, &q, selection, &answer);
-    if (error == 0)
-        error = hand_over_objects(&q, &answer, ret);
+        error = hand_over_objects(q, &answer, ret);
     buffer_fini(&answer.texts);
     return error;
 }
@@ -159,5 +153,13 @@ DWORD WINAPI ClusportReadObjects(HCLUSTER hCluster, const CLUSPORT_QUERY *pQuery
     API_CALL;
     _cleanup_(object_unrefp) struct api_object *cluster =
         object_acquire(hCluster, LIB_HANDLE_CLUSTER);
-    return cluster ? read_objects(cluster, pQuery, ppObjects) : ERR_INVALID_HANDLE;
+    _cleanup_(selection_destroyp) struct selection *selection = NULL;
+    struct object_query q;
+    uint8_t parts[MAX_PARTS];
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!ppObjects || !take_object_query(pQuery, parts, &q))
+        return ERR_INVALID_PARAMETER;
+    const uint32_t error = selection_from_program(pQuery->pSelection, &selection);
+    return error != 0 ? error : read_objects(cluster, &q, selection, ppObjects);
 }

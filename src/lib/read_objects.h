@@ -7,9 +7,10 @@
 #include "clusport.h"
 #include "lib/object.h"
 
-/* Works as ClusportReadObjects(). The parts up to the detail can be read after CloseCluster(). */
-uint32_t read_objects(struct api_object *cluster, const CLUSPORT_QUERY *given,
-                      CLUSPORT_OBJECTS **ret);
+/* Works as ClusportReadObjects(), with a valid query and a selection or NULL. The parts up to the
+ * detail, and the group's id, can be read after CloseCluster(). */
+uint32_t read_objects(struct api_object *cluster, const struct object_query *q,
+                      const struct selection *selection, CLUSPORT_OBJECTS **ret);
 
 struct objects_answer {
     uint64_t revision;
@@ -18,7 +19,7 @@ struct objects_answer {
     struct buffer texts;                /* begins with room for a CLUSPORT_OBJECTS */
 };
 
-/* Fills an answer without objects from the operations of a service of 1.7.0. Returns a Win32 code. */
+/* Fills a new answer from the operations of a service of 1.7.0. Returns a Win32 code. */
 uint32_t read_objects_one_by_one(struct api_object *cluster, const struct object_query *q,
                                  const struct selection *selection, struct objects_answer *ret);
 

@@ -284,6 +284,8 @@ static const char *old_plain_part(const struct old_read *r, enum object_part par
     if (part == PART_GROUP && (type == OBJECT_RESOURCE || type == OBJECT_NETWORK_INTERFACE))
         return old_name_of(r, type == OBJECT_RESOURCE ? OBJECT_GROUP : OBJECT_NETWORK,
                            c->parent_id);
+    if (part == PART_GROUP_ID && type == OBJECT_RESOURCE)
+        return c->parent_id;
     return part == PART_NAME   ? c->name
            : part == PART_ID   ? c->object_id
            : part == PART_TYPE ? c->type_name

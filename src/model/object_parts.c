@@ -151,6 +151,8 @@ static const char *stored_part(const struct part_writer *w, enum object_part par
         return owner_part(w);
     case PART_GROUP:
         return group_part(w);
+    case PART_GROUP_ID:
+        return r ? r->group->o.id : "";
     case PART_TYPE:
         return r ? resource_shown_type(w->m, r)->o.name : "";
     case PART_REAL_TYPE:

@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <pwd.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
 
 #include "support/events.h"
+#include "support/interpose.h"
 
 /* Ports with a format write their events, with the names of other objects. tests/unit/event has the
  * encoders. */
@@ -53,6 +58,143 @@ static void test_names_are_read_again_after_a_loss(void **state)
     assert_has(expect_kind(port, "port.lost", NULL)->pszFormatted, "\"lost\":{\"first\":");
     assert_has(expect_kind(port, "resource.added", L"r")->pszFormatted, "\"group\":\"second\"");
 }
+
+/* ---- ports for some objects ---- */
+
+#define GROUPS 100
+
+static atomic_size_t received;
+
+INSTEAD_OF_LIBC
+ssize_t recvmsg(int fd, struct msghdr *message, int flags)
+{
+    const ssize_t n = BEHIND(recvmsg)(fd, message, flags);
+    received += n > 0 && !(flags & MSG_PEEK) ? (size_t)n : 0;
+    return n;
+}
+
+static HCHANGE watch_selected(const char *kinds, const char *objects, CLUSPORT_OPTIONS options)
+{
+    const CLUSPORT_SELECTION selection = {sizeof(selection),
+                                          .ppszObjects = (const char *[]){objects, NULL}};
+    const CLUSPORT_FILTER filter = {sizeof(filter), kinds, .pSelection = &selection};
+    HCHANGE port;
+    options.cbSize = sizeof(options);
+    options.dwFormat = options.dwFormat ?: CLUSPORT_FORMAT_JSON;
+    assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &port));
+    return close_after_test(port);
+}
+
+/* NULL is an event without a group. */
+static void expect_group(HCHANGE port, const char *group)
+{
+    const char *event = next_notification(port)->pszFormatted;
+    char part[64];
+    snprintf(part, sizeof(part), "\"group\":\"%s\",\"owner\":\"node1\"", group ?: "");
+    if (group)
+        assert_has(event, part);
+    else
+        assert_null(strstr(event, "\"group\":"));
+}
+
+/* Returns the bytes that ports for the resource r0 and its group receive. */
+static size_t cost_of_one_resource(HRESOURCE r, HGROUP group)
+{
+    const size_t before = received;
+    CLUSPORT_OPTIONS options = {.fSnapshot = TRUE, .dwFormat = CLUSPORT_FORMAT_JSON};
+    expect_group(watch_selected("resource.*", "resource/r0", options), "g0");
+    expect_group(watch_kinds("*", r, &options), "g0");
+    options.dwFormat = CLUSPORT_FORMAT_TEXT;
+    assert_string_equal(
+        next_notification(watch_kinds("group.resource-gained", group, &options))->pszFormatted,
+        "r0");
+    return received - before;
+}
+
+static void test_one_object_costs_one_object(void **state)
+{
+    HGROUP group = make_group(L"g0");
+    HRESOURCE r = make_resource(group, L"r0", L"Dummy");
+    char name[16];
+    skip_if_remote("the bytes are counted on the socket");
+    const size_t alone = cost_of_one_resource(r, group);
+    for (int i = 1; i < GROUPS; i++) {
+        snprintf(name, sizeof(name), "g%d", i);
+        HGROUP other = make_group(wide(name));
+        name[0] = 'r';
+        make_resource(other, wide(name), L"Dummy");
+    }
+    assert_in_range(cost_of_one_resource(r, group), 1, alone);
+}
+
+/* The port finds more groups than it asks for one by one. */
+static void test_groups_of_stored_events(void **state)
+{
+    HRESOURCE resources[GROUPS];
+    char name[16];
+    for (int i = 0; i < GROUPS; i++) {
+        snprintf(name, sizeof(name), "g%d", i);
+        HGROUP group = make_group(wide(name));
+        name[0] = 'r';
+        resources[i] = make_resource(group, wide(name), L"Dummy");
+    }
+    const CLUSPORT_OPTIONS options = {.fSince = TRUE, .ullSince = last_revision()};
+    for (int i = 0; i < GROUPS; i++)
+        assert_ok(DeleteClusterResource(resources[i]));
+    service_restart(service); /* only the journal has the changes */
+    HCHANGE port = watch_selected("resource.deleted", "resource/r*", options);
+    for (int i = 0; i < GROUPS; i++) {
+        snprintf(name, sizeof(name), "g%d", i);
+        expect_group(port, name);
+    }
+}
+
+static void test_groups_that_the_port_has_not_heard_of(void **state)
+{
+    HGROUP renamed, deleted, target = make_group(L"target"), home = make_group(L"home");
+    HRESOURCE a = make_resource(make_group(L"kept"), L"a", L"Dummy"),
+              b = make_resource(renamed = make_group(L"renamed"), L"b", L"Dummy"),
+              c = make_resource(deleted = make_group(L"deleted"), L"c", L"Dummy");
+    HCHANGE port = watch_selected("resource.state,resource.added,resource.owner-group",
+                                  "resource/web-*", (CLUSPORT_OPTIONS){0});
+    HCHANGE text = watch_as(CLUSPORT_FORMAT_TEXT, "resource.owner-group", a);
+    assert_ok(SetClusterResourceName(a, L"web-a"));
+    assert_ok(SetClusterResourceName(b, L"web-b"));
+    assert_ok(SetClusterResourceName(c, L"web-c"));
+    assert_ok(ChangeClusterResourceGroup(a, target));
+    make_resource(home, L"web-d", L"Dummy");
+    assert_ok(SetClusterGroupName(renamed, L"later"));
+    assert_ok(SetClusterGroupName(target, L"later still"));
+    assert_ok(DeleteClusterResource(c));
+    assert_ok(DeleteClusterGroup(deleted));
+    expect_group(port, "kept");
+    expect_group(port, "renamed");
+    expect_group(port, "deleted");
+    expect_group(port, "target");
+    expect_group(port, "home");
+    assert_string_equal(next_notification(text)->pszFormatted, "kept → target");
+}
+
+static void test_events_do_not_wait_for_a_frozen_service(void **state)
+{
+    skip_if_remote("the events need the service");
+    HGROUP target = make_group(L"target");
+    HRESOURCE known = make_resource(make_group(L"known"), L"web-a", L"Dummy"),
+              other = make_resource(make_group(L"other"), L"b", L"Dummy");
+    HCHANGE port = watch_selected("resource.common-property,resource.owner-group", "resource/web-*",
+                                  (CLUSPORT_OPTIONS){0});
+    assert_ok(SetClusterResourceName(known, L"web-c"));
+    assert_ok(ChangeClusterResourceGroup(known, target));
+    assert_ok(SetClusterResourceName(other, L"web-b"));
+    assert_int_equal(kill(service_pid(service), SIGSTOP), 0);
+    assert_int_equal(waitid(P_PID, (id_t)service_pid(service), &(siginfo_t){0}, WSTOPPED), 0);
+    expect_group(port, "known");
+    expect_group(port, "target");
+    expect_group(port, NULL);
+    assert_int_equal(kill(service_pid(service), SIGCONT), 0);
+}
+
+/* ---- many events at once ---- */
 
 /* Returns the position behind the events, or 0 if that is unknown. */
 static ULONGLONG expect_events(HCHANGE port, DWORD max, DWORD count, const char *part)
@@ -115,6 +257,23 @@ static void test_wrong_arguments(void **state)
     assert_int_equal(ClusportGetEvents((HCHANGE)cluster, 0, 1, &e), ERROR_INVALID_HANDLE);
 }
 
+static void test_a_snapshot_that_is_too_large(void **state)
+{
+    /* A list with the property "a", of a million zeroes. */
+    static DWORD list[250008] = {
+        1, CLUSPROP_SYNTAX_NAME, 4, 'a', CLUSPROP_SYNTAX_LIST_VALUE_BINARY, 1000000};
+    const CLUSPORT_FILTER filter = {sizeof(filter), .pszKinds = "group.private-property"};
+    const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
+    HCHANGE port;
+    skip_if_remote("the service refuses it, whatever the transport is");
+    for (WCHAR name[2] = {0x4e00}; name[0] < 0x4e00 + 68; name[0]++) /* 64 MiB */
+        assert_ok(control_set(make_group(name), CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES,
+                              (struct property){list, sizeof(list)}));
+    assert_int_equal(ClusportCreatePort(cluster, &filter, 1, &options, &port),
+                     ERROR_NOT_ENOUGH_QUOTA);
+    assert_has(ClusportGetReason(), "ask for fewer");
+}
+
 static int small_journal(void **state)
 {
     cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", "100", NULL});
@@ -126,7 +285,14 @@ int main(void)
     const struct CMUnitTest tests[] = {
         OWN_CLUSTER_TEST(test_names_follow_changes_that_the_filter_hides, cluster_setup),
         OWN_CLUSTER_TEST(test_names_are_read_again_after_a_loss, small_journal),
+        OWN_CLUSTER_TEST(test_one_object_costs_one_object, cluster_setup),
+        OWN_CLUSTER_TEST(test_groups_of_stored_events, cluster_setup),
+        OWN_CLUSTER_TEST(test_groups_that_the_port_has_not_heard_of, cluster_setup),
+        /* The abandoned question may still use the connection. */
+        cmocka_unit_test_setup_teardown(test_events_do_not_wait_for_a_frozen_service, cluster_setup,
+                                        cluster_teardown_in_use),
         OWN_CLUSTER_TEST(test_many_events_at_once, cluster_setup),
+        OWN_CLUSTER_TEST(test_a_snapshot_that_is_too_large, cluster_setup),
         OWN_CLUSTER_TEST(test_wrong_arguments, cluster_setup),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
