@@ -48,10 +48,9 @@ static bool notify_port_catch_up_locked(struct notify_port *p, int64_t due_ns)
     a->session = notify_session_ref(p->session);
     pthread_mutex_unlock(&p->lock);
 
-    const int64_t left_ms = (due_ns - clock_now_ns(CLOCK_MONOTONIC)) / NS_PER_MS;
     if (!due_ns)
         feed_attempt_run(&a->job);
-    const bool has_ended = !due_ns || slow_job_run(&a->job, (unsigned)MAX(left_ms, 1), -1) == 0;
+    const bool has_ended = !due_ns || slow_job_run_until(&a->job, due_ns) == 0;
     if (has_ended) {
         pthread_mutex_lock(&p->lock);
         if (a->feed && p->state == NOTIFY_BOUND) {
@@ -76,7 +75,8 @@ static bool notify_port_has_owner_locked(const struct notify_port *p, uint64_t o
     return p->state == NOTIFY_BOUND && port_has_owner(p->port, owner);
 }
 
-static void end_registrations_locked(struct notify_port *p, uint64_t owner, int64_t closed_ns,
+/* Returns whether the port has a HANDLE_CLOSE to deliver by due_ns. */
+static bool end_registrations_locked(struct notify_port *p, uint64_t owner, int64_t closed_ns,
                                      int64_t due_ns, bool is_in_time)
 {
     const uint64_t end = port_reader_end(&p->reader);
@@ -86,19 +86,22 @@ static void end_registrations_locked(struct notify_port *p, uint64_t owner, int6
         port_handle_closed_disconnected(p->port, owner, closed_ns);
     else
         port_handle_closed(p->port, owner, end);
-    if (due_ns && port_limit_close(p->port, owner))
+    const bool is_limited = due_ns && port_limit_close(p->port, owner);
+    if (is_limited)
         p->close_due_ns = due_ns;
     else if (!is_behind && !is_in_time) /* no new connection will tell the end */
         port_resolve_closes(p->port, 0, end, end);
     notify_port_changed_locked(p);
+    return is_limited;
 }
 
-void notify_handle_closed(const void *handle, bool is_cluster)
+int64_t notify_handle_closed(const void *handle, bool is_cluster)
 {
     const uint64_t owner = lib_handle_number(handle);
     /* Must be earlier than the start of a service that is found below. */
     const int64_t closed_ns = clock_now_ns(CLOCK_MONOTONIC);
     const int64_t due_ns = is_cluster ? closed_ns + CLUSTER_CLOSE_WAIT_MS * NS_PER_MS : 0;
+    bool is_limited = false;
 
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         bool is_in_time = true;
@@ -108,9 +111,10 @@ void notify_handle_closed(const void *handle, bool is_cluster)
             (notify_port_is_behind_locked(p) || session_copies_feed(p->session->session)))
             is_in_time = notify_port_catch_up_locked(p, due_ns);
         if (notify_port_has_owner_locked(p, owner))
-            end_registrations_locked(p, owner, closed_ns, due_ns, is_in_time);
+            is_limited |= end_registrations_locked(p, owner, closed_ns, due_ns, is_in_time);
         pthread_mutex_unlock(&p->lock);
     }
+    return is_limited ? due_ns : 0;
 }
 
 void notify_close_postpone_locked(struct notify_port *p)

@@ -9,6 +9,7 @@
 #include "lib/notify_port.h"
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
+#include "rpc/slow_job.h"
 #include "windows/last_error.h"
 
 /* Protects the `list` of every object. While it is held, no other lock is taken and no function
@@ -148,8 +149,6 @@ static uint32_t object_insert_handle(struct api_object *o, void **ret_handle)
         return ERR_NOT_ENOUGH_MEMORY;
     }
     void *api_handle = o->api_handle;
-    if (!o->cluster)
-        session_count_cluster_handle(o->session, 1);
     if (o->cluster && !object_list_add(o->cluster, o)) {
         handle_unref(lib_handle_remove(api_handle, kind));
         return ERR_INVALID_HANDLE;
@@ -218,14 +217,56 @@ uint32_t object_open_created(struct api_object *cluster, enum lib_handle_kind ki
 
 /* ---- closing ---- */
 
-static void close_objects_of_cluster(struct api_object *cluster)
+/* Makes the handles of a cluster's objects invalid, and chains the objects behind the cluster. */
+static void take_objects_of_cluster(struct api_object *cluster)
 {
     void *api_handle;
-    /* This comes first, so that the end of a program's loop does not wait for the service. */
-    session_count_cluster_handle(cluster->session, -1);
-    while ((api_handle = object_list_take(cluster)))
-        /* lib_handle_remove() returns NULL if another thread has closed the handle. */
-        handle_unref(lib_handle_remove(api_handle, LIB_HANDLE_ANY));
+    while ((api_handle = object_list_take(cluster))) {
+        struct handle_object *h = lib_handle_remove(api_handle, LIB_HANDLE_ANY);
+        if (!h) /* another thread has closed the handle */
+            continue;
+        struct api_object *o = container_of(h, struct api_object, handle);
+        o->next_closed = cluster->next_closed;
+        cluster->next_closed = o;
+    }
+}
+
+/* Releasing an object closes its context, which waits for the service. */
+static void release_closed_objects(struct api_object **chain)
+{
+    for (struct api_object *o; (o = *chain);) {
+        *chain = o->next_closed;
+        object_unref(o);
+    }
+}
+
+struct release_job {
+    struct slow_job job;
+    struct api_object *chain;
+};
+
+static void release_job_run(struct slow_job *job)
+{
+    release_closed_objects(&container_of(job, struct release_job, job)->chain);
+}
+
+static void release_job_destroy(struct slow_job *job)
+{
+    release_job_run(job); /* if it had no thread */
+    free(container_of(job, struct release_job, job));
+}
+
+/* Waits for the release only until due_ns, unless that is 0. */
+static void release_closed_objects_by(struct api_object *chain, int64_t due_ns)
+{
+    struct release_job *r = due_ns ? malloc(sizeof(*r)) : NULL;
+    if (!r) {
+        release_closed_objects(&chain);
+        return;
+    }
+    *r = (struct release_job){{.run = release_job_run, .destroy = release_job_destroy}, chain};
+    if (slow_job_run_until(&r->job, due_ns) == 0)
+        release_job_destroy(&r->job);
 }
 
 void object_close_context(struct api_object *cluster, enum lib_handle_kind kind,
@@ -246,9 +287,8 @@ uint32_t object_close(const void *handle, enum lib_handle_kind kind)
     if (o->cluster)
         object_list_remove(o);
     else
-        close_objects_of_cluster(o);
-    notify_handle_closed(handle, !o->cluster);
-    handle_unref(h);
+        take_objects_of_cluster(o);
+    release_closed_objects_by(o, notify_handle_closed(handle, !o->cluster));
     return 0;
 }
 

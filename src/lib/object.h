@@ -34,6 +34,7 @@ struct api_object {
         bool linked;
         bool closed; /* only in a cluster: objects can no longer be opened through it */
     } list;
+    struct api_object *next_closed; /* only for the thread that has closed the cluster's handle */
 };
 
 /* Returns the object of a handle of this kind, or NULL. LIB_HANDLE_ANY means all kinds above. The
@@ -74,8 +75,9 @@ void object_close_context(struct api_object *cluster, enum lib_handle_kind kind,
 uint32_t object_close(const void *handle, enum lib_handle_kind kind);
 
 /* Tells the notification ports that the program has closed this handle. notify_close.c implements
- * it. The caller holds no lock. */
-void notify_handle_closed(const void *handle, bool is_cluster);
+ * it. Returns the time by which a port must deliver HANDLE_CLOSE, or 0. The caller holds no
+ * lock. */
+int64_t notify_handle_closed(const void *handle, bool is_cluster);
 
 /* ---- calls ---- */
 

@@ -96,9 +96,6 @@ uint32_t session_context_open(struct session *s, struct session_context *c);
 /* Closes c if its connection still exists and the service answers. So a thread that closes many
  * handles waits for at most one time-out. No thread may use c afterwards. */
 void session_context_close(struct session *s, struct session_context *c);
-/* Counts a cluster handle that was opened (1) or closed (-1). Without any, no further context can
- * be opened, so the remaining ones are left to the end of the connection. */
-void session_count_cluster_handle(struct session *s, int step);
 
 /* The parameters of a call. */
 struct session_call {

@@ -83,18 +83,11 @@ static uint32_t open_context_on_client(struct session *s, struct session_context
     return 0;
 }
 
-void session_count_cluster_handle(struct session *s, int step)
-{
-    pthread_mutex_lock(&s->lock);
-    s->cluster_handles += step;
-    pthread_mutex_unlock(&s->lock);
-}
-
 void session_context_close(struct session *s, struct session_context *c)
 {
     pthread_mutex_lock(&s->lock);
     struct rpc_client *client = NULL;
-    if (c->generation != 0 && c->generation == s->generation && s->cluster_handles > 0)
+    if (c->generation != 0 && c->generation == s->generation)
         client = s->client;
     if (client && rpc_client_unresponsive(client))
         client = NULL; /* the service closes the context when the connection ends */

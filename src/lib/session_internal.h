@@ -49,7 +49,6 @@ struct session {
     char *other;                        /* another history that answers instead, or NULL */
     int64_t other_since_ms;    /* only the connecting thread uses `other` and `other_since_ms` */
     unsigned timeout_ms;       /* time limit of a call */
-    int cluster_handles;       /* see session_count_cluster_handle() */
     bool ending;               /* only the session's own threads remain, and must not wait */
     struct rpc_client *client; /* NULL without a connection */
     struct identity *identity; /* identity of the connecting thread; NULL if unknown */

@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "rpc/client_internal.h"
 
@@ -76,4 +77,10 @@ int slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd)
     pthread_join(thread, NULL);
     slow_job_fini(job);
     return 0;
+}
+
+int slow_job_run_until(struct slow_job *job, int64_t due_ns)
+{
+    const int64_t left_ms = (due_ns - clock_now_ns(CLOCK_MONOTONIC)) / NS_PER_MS;
+    return slow_job_run(job, (unsigned)MAX(left_ms, 1), -1);
 }

@@ -4,10 +4,11 @@
 
 #include <pthread.h>
 #include <stdbool.h>
+#include <stdint.h>
 
-/* A call of another library that may wait for the network, and can neither be limited nor
- * cancelled: a question to DNS or to a KDC. It runs on a thread of its own, which the caller can
- * leave behind. The job is a member of a struct on the heap that has all its input and output. */
+/* A call that may wait for longer than its caller, and cannot be cancelled, such as a question to
+ * DNS or to a KDC. It runs on a thread of its own, which the caller can leave behind. The job is a
+ * member of a struct on the heap that has all its input and output. */
 struct slow_job {
     void (*run)(struct slow_job *job);
     void (*destroy)(struct slow_job *job);
@@ -22,5 +23,7 @@ struct slow_job {
  * Otherwise the job destroys itself, now or later, and the result is -ETIMEDOUT, -ENOMEM, or
  * -ECANCELED if cancel_fd (-1 for none) became readable or hung up. */
 int slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd);
+/* The same, until a time of CLOCK_MONOTONIC. */
+int slow_job_run_until(struct slow_job *job, int64_t due_ns);
 
 #endif
