@@ -6,7 +6,7 @@ set -o pipefail
 file=$1
 shift
 # With the exit code 75 the watch repeats the hook. Until then the file stays as it is.
-clusport resource list 'web-*' --state Online --format json | jq -r '.resources[].name' |
+clusport resource list --object 'resource/web-*' --state Online --format json | jq -r '.resources[].name' |
     xargs -r -d '\n' -n 1 clusport resource show --format json |
     jq -r --slurp '"backend web", (map(.properties | .Address // .ip | strings) | unique[] |
                    select(test("\\A[0-9a-fA-F:.]+\\z")) | "    server \(.) \(.):80")' >"$file.new" || exit 75
