@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -230,6 +231,11 @@ static int verb_status(struct cli *cli, int argc, char **argv)
         return connected; /* a service runs, and this user cannot read its files either */
     if (connected != EXIT_DONE && !cli->state && !has_default_state(cli))
         return connected;
+    if (connected == EXIT_DONE && cli->state && access(cli->state, F_OK) != 0 && errno == ENOENT)
+        return cli_usage(cli,
+                         "--state names a directory here, and there is no '%s'; to select by "
+                         "state, use 'clusport resource list --state'",
+                         cli->state);
     print_reconstruction(cli, false);
     DWORD error = ERROR_SUCCESS;
     _cleanup_status_ struct cluster_status *s =

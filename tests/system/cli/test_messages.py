@@ -261,6 +261,7 @@ class Messages(CliTest):
         self.assertNotIn("service", json.loads(self.do("--socket /nonexistent version --format json")))
         self.assertEqual(outcome("--socket", "/nonexistent", "wait", "--for", "service", "--timeout", "10ms"),
                          (124, "", "clusport: the service does not answer\n"))
+        self.assertEqual(outcome("status", "--state", "failed")[:2], (2, ""))
         self.service.end(signal.SIGTERM)
         code, text, _ = outcome("status", "--state", self.service.state)
         self.assertEqual(code, 1)
