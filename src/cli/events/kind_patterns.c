@@ -36,6 +36,15 @@ bool kind_patterns_ask_for_currency(const char *kinds)
     return false;
 }
 
+bool kind_patterns_ask_for_more_than_deletions(const char *kinds)
+{
+    _cleanup_free_ char *copy = or_exit(strdup(kinds));
+    for (char *rest = copy; rest;)
+        if (!strstr(strsep(&rest, ","), ".deleted"))
+            return true;
+    return false;
+}
+
 bool kind_patterns_are_known(const char *kinds)
 {
     _cleanup_free_ char *copy = or_exit(strdup(kinds));

@@ -10,5 +10,7 @@
 bool kind_patterns_are_known(const char *kinds);
 /* Returns whether such a list asks for "port.current" or "port.stale". */
 bool kind_patterns_ask_for_currency(const char *kinds);
+/* Returns whether it asks for any other kind than deletions. */
+bool kind_patterns_ask_for_more_than_deletions(const char *kinds);
 
 #endif
