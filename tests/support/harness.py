@@ -92,9 +92,25 @@ def list_if_asked(names: list[str]) -> None:
         sys.exit(0)
 
 
+def record_python_package() -> None:
+    """Puts the recorder between the package `clusport` and the library, if the test has imported
+    it. ctypes asks the library itself for a function, and so passes by what is preloaded."""
+    api = sys.modules.get("clusport._api")
+    if not api:
+        return
+    program = api.ctypes.CDLL(None)
+    if hasattr(program, "recorder_begin"):
+        api.ctypes.CDLL(api.lib._name, os.RTLD_GLOBAL)
+        program.recorder_begin()
+        from unittest import mock  # most tests do not need this slow import
+        with mock.patch("ctypes.CDLL", return_value=program):
+            vars(api.lib).update(vars(api._load()))
+
+
 def main():
     """Runs the tests that the command line names after the build directory, or all. Exits with 1
     after a failure, and otherwise with SKIPPED if a case has no verdict or none has passed."""
+    record_python_package()
     result = unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2, testRunner=Runner,
                            exit=False).result
     if not result.wasSuccessful():

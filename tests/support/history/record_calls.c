@@ -266,6 +266,8 @@ static void put_create(struct line *l, HCLUSTER cluster, const CLUSPORT_FILTER *
         put_number(l, "since", options->ullSince);
     if (options && options->fSnapshot)
         put_number(l, "snapshot", 1);
+    if (options && options->cbSize > offsetof(CLUSPORT_OPTIONS, dwFormat))
+        put_number(l, "format", options->dwFormat & ~CLUSPORT_FORMAT_FOREIGN_USERS);
 }
 
 RECORDED(DWORD, ClusportCreatePort,
@@ -306,6 +308,28 @@ RECORDED(
         put_number(&l, "ms", ms);
     },
     if (result == 0) put_notification(&l, *n))
+
+EXPORTED DWORD WINAPI ClusportGetEvents(HCHANGE port, DWORD ms, DWORD max, CLUSPORT_EVENTS **events)
+{
+    NEXT(ClusportGetEvents);
+    if (!is_recording())
+        return next(port, ms, max, events);
+    struct line l;
+    line_begin(&l, "ClusportGetEvents");
+    put_handle(&l, "port", port);
+    put_number(&l, "ms", ms);
+    put_number(&l, "max", max);
+    line_write(&l);
+    const DWORD result = next(port, ms, max, events);
+    line_end(&l, result);
+    if (result == 0) {
+        put_number(&l, "count", (*events)->dwCount);
+        line_write_with_block(&l, (*events)->pData, (*events)->cbData);
+    } else {
+        line_write(&l);
+    }
+    return result;
+}
 
 RECORDED(DWORD, ClusportGetRevision, (HCLUSTER cluster, ULONGLONG *revision), (cluster, revision),
          put_handle(&l, "h", cluster), if (result == 0) put_number(&l, "revision", *revision))

@@ -173,6 +173,49 @@ static void note_journal(sqlite3_stmt *s)
     line_write(&l);
 }
 
+/* The disk has a commit at the end of the first sync after its last write to SQLite's log. Other
+ * connections see it from then on, though COMMIT may return much later: it can go on with a
+ * checkpoint, which syncs the log again. */
+static _Thread_local struct {
+    const sqlite3_io_methods *real;
+    uint64_t synced_ns;
+} wal;
+
+static int on_wal_write(sqlite3_file *file, const void *data, int size, sqlite3_int64 at)
+{
+    wal.synced_ns = 0;
+    return wal.real->xWrite(file, data, size, at);
+}
+
+static int on_wal_sync(sqlite3_file *file, int flags)
+{
+    const int result = wal.real->xSync(file, flags);
+    if (result == SQLITE_OK && wal.synced_ns == 0)
+        wal.synced_ns = recorder_now_ns();
+    return result;
+}
+
+/* Sets *ret_synced_ns only if there was such a sync. */
+static int step_and_watch_wal(sqlite3_stmt *s, int (*next)(sqlite3_stmt *), uint64_t *ret_synced_ns)
+{
+    sqlite3_file *file = NULL;
+    sqlite3_file_control(sqlite3_db_handle(s), "main", SQLITE_FCNTL_JOURNAL_POINTER, &file);
+    if (!file || !file->pMethods)
+        return next(s);
+    sqlite3_io_methods watched = *file->pMethods;
+    watched.xWrite = on_wal_write;
+    watched.xSync = on_wal_sync;
+    wal.real = file->pMethods;
+    wal.synced_ns = 0;
+    file->pMethods = &watched;
+    const int result = next(s);
+    if (file->pMethods == &watched) { /* a rollback journal is closed by now */
+        file->pMethods = wal.real;
+        *ret_synced_ns = wal.synced_ns;
+    }
+    return result;
+}
+
 static int commit(sqlite3_stmt *s, int (*next)(sqlite3_stmt *))
 {
     struct line l;
@@ -194,10 +237,12 @@ static int commit(sqlite3_stmt *s, int (*next)(sqlite3_stmt *))
         put_number(&l, "copied_to", copied.written);
     }
     line_write(&l);
-    int result = next(s);
+    uint64_t synced_ns = 0;
+    int result = step_and_watch_wal(s, next, &synced_ns);
     if (result == SQLITE_DONE)
         atomic_store_explicit(&history, belongs_to, memory_order_relaxed);
     line_end(&l, (uint64_t)result);
+    put_number(&l, "synced", synced_ns);
     line_write(&l);
     return result;
 }

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -29,7 +30,7 @@ static _Atomic uint64_t last_call;
 /* Children write to their parent's file, and two of them can get the same pid. */
 static uint64_t forked_ns;
 
-static uint64_t now_ns(void)
+uint64_t recorder_now_ns(void)
 {
     struct timespec t;
     clock_gettime(CLOCK_MONOTONIC, &t);
@@ -100,20 +101,21 @@ static bool is_program(const char *name)
 
 static void on_forked(void)
 {
-    forked_ns = now_ns();
+    forked_ns = recorder_now_ns();
 }
 
-__attribute__((constructor)) static void begin_history(void)
+/* A program that loads the library later calls it again then. */
+__attribute__((constructor, visibility("default"))) void recorder_begin(void)
 {
     int saved = errno;
     const char *folder = getenv("CLUSPORT_HISTORY");
     bool service = is_program("clusportd");
-    if (!folder || (!service && !dlsym(RTLD_NEXT, "OpenCluster")))
+    if (!folder || is_recording() || (!service && !dlsym(RTLD_NEXT, "OpenCluster")))
         return;
     if (dlsym(RTLD_NEXT, "clusapi_wchar_is_16_bits"))
         wide_size = 2;
     snprintf(file_start, sizeof(file_start), "%s/%s-%d-%llu", folder, program_invocation_short_name,
-             getpid(), (unsigned long long)now_ns());
+             getpid(), (unsigned long long)recorder_now_ns());
     lines_fd = open_history("history");
     if (lines_fd < 0)
         abort();
@@ -144,7 +146,7 @@ static void add(struct line *l, const char *format, ...)
 static void add_head(struct line *l)
 {
     l->used = 0;
-    add(l, "{\"t\":%llu,\"p\":%d,\"n\":%llu", (unsigned long long)now_ns(), getpid(),
+    add(l, "{\"t\":%llu,\"p\":%d,\"n\":%llu", (unsigned long long)recorder_now_ns(), getpid(),
         (unsigned long long)l->call);
 }
 
@@ -167,6 +169,25 @@ void line_write(struct line *l)
 {
     add(l, "}\n");
     write_whole(lines_fd, l->text, l->used);
+}
+
+void line_write_with_block(struct line *l, const void *data, size_t size)
+{
+    static const char digits[] = "0123456789abcdef", end[] = {'"', '}', '\n'};
+    const uint8_t *bytes = data;
+    add(l, ",\"block\":\"");
+    const size_t total = l->used + 2 * size + sizeof(end);
+    char *text = mmap(NULL, total, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (text == MAP_FAILED)
+        abort();
+    char *at = mempcpy(text, l->text, l->used);
+    for (size_t i = 0; i < size; i++) {
+        *at++ = digits[bytes[i] >> 4];
+        *at++ = digits[bytes[i] & 15];
+    }
+    memcpy(at, end, sizeof(end));
+    write_whole(lines_fd, text, total);
+    munmap(text, total);
 }
 
 void put_number(struct line *l, const char *name, uint64_t value)

@@ -21,10 +21,13 @@ struct line {
     char text[12288];
 };
 
+void recorder_begin(void);
 bool is_recording(void);
+uint64_t recorder_now_ns(void);
 void line_begin(struct line *l, const char *function);
 void line_end(struct line *l, uint64_t result);
 void line_write(struct line *l);
+void line_write_with_block(struct line *l, const void *data, size_t size); /* of any size */
 
 void put_number(struct line *l, const char *name, uint64_t value);
 void put_handle(struct line *l, const char *name, const void *handle);

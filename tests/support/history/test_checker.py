@@ -36,8 +36,8 @@ class Falsified:
         makers = ("CreateClusterNotifyPort", "CreateClusterNotifyPortV2", "ClusportCreatePort")
         made = [end.get("port", end["r"]) for begin, end in self.calls(makers)]
         # The ports of online_and_wait() and remove_resource() are closed in between.
-        closed = [begin["h"] for begin, end in self.calls(("CloseClusterNotifyPort",))][-6:]
-        self.v1, self.v2, self.own, self.slow, self.resumed, self.joined = closed
+        closed = [begin["h"] for begin, end in self.calls(("CloseClusterNotifyPort",))][-8:]
+        self.v1, self.v2, self.own, self.slow, self.resumed, self.joined, self.json, self.columns = closed
         assert set(closed) <= set(made)
 
     def calls(self, functions):
@@ -45,7 +45,7 @@ class Falsified:
         return [(line, ends[line["n"]]) for line in self.lines if line.get("f") in functions]
 
     def delivered(self, port, result=0):
-        gets = ("GetClusterNotify", "GetClusterNotifyV2", "ClusportGetNotification")
+        gets = ("GetClusterNotify", "GetClusterNotifyV2", "ClusportGetNotification", "ClusportGetEvents")
         return [end for begin, end in self.calls(gets) if begin["port"] == port and end["r"] == result]
 
     def write(self):
@@ -65,6 +65,14 @@ class Falsified:
         begin = dict(self.begin_of(end), n=number, t=end["t"] + 1)
         self.lines += [begin, dict(end, n=number, t=end["t"] + 2, **changes)]
         return self.lines[-1]
+
+    def change_block(self, port, change):
+        """Calls change() with the list of the events of the port's last block."""
+        end = self.delivered(port)[-1]
+        turn = list if port == self.json else lambda table: list(zip(*table))
+        events = turn([json.loads(line) for line in bytes.fromhex(end["block"]).splitlines()])
+        change(events)
+        end.update(count=len(events), block="".join(json.dumps(line) + "\n" for line in turn(events)).encode().hex())
 
     def service_file(self, ending, which):
         files = [p for p in glob.glob(self.folder + "/clusportd*." + ending) if os.path.getsize(p)]
@@ -316,20 +324,35 @@ def resumable_snapshot_gap(f):
         f.remove(end)
 
 
-def durable_told_early(f):
-    """a notification is delivered while its commit is in flight"""
-    end = f.delivered(f.resumed)[-1]
-    f.write()
+def delay_commit(f, port, *moments):
+    """Moves these moments of the commit of the port's last change behind its delivery."""
     history = History(f.folder)
-    record = history.logs[0].at_revision(end["revision"], end["t"])
+    call = [c for p in history.ports if p.handle.value == port for c in p.gets if c.o.get("revision")][-1]
+    record = history.logs[0].at_revision(call.o["revision"], call.end)
+    assert record.where.begin < record.where.o["synced"] < record.where.end
     path = record.where.file
     with open(path, encoding="ascii") as file:
         lines = [json.loads(line) for line in file]
     for line in lines:
         if line["n"] == record.where.a["n"] and "r" in line:
-            line["t"] = end["t"] + 1
+            line.update(dict.fromkeys(moments, call.end + 1))
     with open(path, "w", encoding="ascii") as file:
         file.writelines(json.dumps(line) + "\n" for line in lines)
+
+
+def durable_told_early(f):
+    """a notification is delivered before the sync of its commit has ended"""
+    delay_commit(f, f.resumed, "synced", "t")
+
+
+def durable_block_early(f):
+    """a block is delivered before the sync of its last commit has ended"""
+    delay_commit(f, f.columns, "synced", "t")
+
+
+def fine_commit_returns_late(f):
+    """a notification is delivered between the sync and the return of its commit"""
+    delay_commit(f, f.resumed, "t")
 
 
 def durable_not_committed(f):
@@ -379,6 +402,66 @@ def durable_invented(f):
 def durable_other_content(f):
     """a notification says something else than the journal"""
     next(e for e in f.delivered(f.resumed) if e["kind"] == "resource.deleted")["name"] = "nobody"
+
+
+def swap_last_two(events):
+    events[-2:] = events[-1], events[-2]
+
+
+def ordered_json_swapped(f):
+    """two lines of a block change places"""
+    f.change_block(f.json, swap_last_two)
+
+
+def ordered_columns_swapped(f):
+    """two rows of a block change places"""
+    f.change_block(f.columns, swap_last_two)
+
+
+def unique_json_doubled(f):
+    """a block has a line twice"""
+    f.change_block(f.json, lambda events: events.append(events[-1]))
+
+
+def unique_columns_doubled(f):
+    """a block has a row twice"""
+    f.change_block(f.columns, lambda events: events.append(events[-1]))
+
+
+def complete_json_dropped(f):
+    """a block lacks a line"""
+    f.change_block(f.json, lambda events: events.pop(-2))
+
+
+def complete_columns_dropped(f):
+    """a block lacks a row"""
+    f.change_block(f.columns, lambda events: events.pop(-2))
+
+
+def complete_block_count(f):
+    """a block has more events than it says"""
+    f.delivered(f.columns)[-1]["count"] -= 1
+
+
+def complete_block_nothing(f):
+    """a call for a block finds nothing while a change is unread"""
+    end = f.delivered(f.columns)[-1]
+    f.change_block(f.columns, lambda events: events.pop())
+    nothing = f.add_after(end, r=258)
+    del nothing["block"]
+    return f.begin_of(nothing)
+
+
+def fine_nothing_urgent(f):
+    """a call for urgent notices finds nothing while changes are unread"""
+    for end in f.delivered(f.columns, 258):
+        f.begin_of(end)["max"] = 0
+    complete_block_nothing(f)["max"] = 0
+
+
+def durable_json_other_content(f):
+    """a line says something else than the journal"""
+    f.change_block(f.json, lambda events: events[-1].update(value_name="other"))
 
 
 def close_told_after(f):

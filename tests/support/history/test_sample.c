@@ -84,6 +84,20 @@ static void drain_own(HCHANGE port)
         ;
 }
 
+static void drain_blocks(HCHANGE port)
+{
+    CLUSPORT_EVENTS *e;
+    ULONGLONG last = 0;
+    assert_int_equal(ClusportGetRevision(cluster, &last), ERROR_SUCCESS);
+    assert_int_equal(ClusportGetEvents(port, 0, 0, &e), WAIT_TIMEOUT);
+    for (ULONGLONG revision = 0; revision < last; LocalFree(e)) {
+        assert_int_equal(ClusportGetEvents(port, EVENT_WAIT_MS, 100, &e), ERROR_SUCCESS);
+        revision = e->ullRevision;
+    }
+    while (ClusportGetEvents(port, 0, 100, &e) == ERROR_SUCCESS)
+        LocalFree(e);
+}
+
 static HCHANGE own_port(const CLUSPORT_OPTIONS *options)
 {
     const CLUSPORT_FILTER filters[] = {{sizeof(CLUSPORT_FILTER), "*", NULL, 5, NULL},
@@ -138,9 +152,14 @@ static void sample(void **state)
     CLUSPORT_OPTIONS from = {.cbSize = sizeof(from), .fSince = TRUE, .ullSince = since};
     CLUSPORT_OPTIONS snapshot = {.cbSize = sizeof(snapshot), .fSnapshot = TRUE};
     HCHANGE resumed = own_port(&from), joined = own_port(&snapshot);
+    from.dwFormat = CLUSPORT_FORMAT_JSON;
+    snapshot.dwFormat = CLUSPORT_FORMAT_COLUMNS;
+    HCHANGE json = own_port(&from), columns = own_port(&snapshot);
     remove_resource(resource);
     drain_own(resumed);
     drain_own(joined);
+    drain_blocks(json);
+    drain_blocks(columns);
     assert_true(CloseClusterGroup(group));
     drain_v1(v1);
 
@@ -151,11 +170,13 @@ static void sample(void **state)
     assert_int_equal(read_own(slow, EVENT_WAIT_MS, &early), ERROR_SUCCESS);
     set_values(root, 400);
     drain_own(slow);
+    drain_blocks(json);
+    drain_blocks(columns);
     set_values(root, 3);
     drain_own(slow);
     assert_int_equal(ClusterRegCloseKey(root), ERROR_SUCCESS);
 
-    const HCHANGE ports[] = {v1, v2, own, slow, resumed, joined};
+    const HCHANGE ports[] = {v1, v2, own, slow, resumed, joined, json, columns};
     for (size_t i = 0; i < sizeof(ports) / sizeof(*ports); i++)
         assert_true(CloseClusterNotifyPort(ports[i]));
     assert_int_equal(next_v1(v1, NAME_ROOM), ERROR_INVALID_HANDLE);

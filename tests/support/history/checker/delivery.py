@@ -16,6 +16,13 @@ WAYS_MOST = 500
 LOOK_AHEAD = 20000
 
 
+def says_something(call):
+    """Whether it says where the port is. A call for urgent notices may leave changes unread."""
+    if call.result == NOTHING:
+        return call.a.get("max") != 0
+    return call.result == KEPT or call.result == TAKEN and not call.o.get("initial")
+
+
 class Entry:
     __slots__ = ("record", "registration", "bit", "maybe_begun", "maybe_ended")
 
@@ -23,8 +30,8 @@ class Entry:
 class Way:
     """One way that fits so far. at: entries before it are done with; begun, ended: registrations (bits) that got
     something where that was open, or get nothing more; closes: whose HANDLE_CLOSE came; owes: a loss that is still to
-    be reported; kept: a call peeked at the entry `at` and left it; free: calls that never returned and took an entry
-    each; delivered_loss: the present loss and how often it was reported; taken: calls beyond the first unused one; last:
+    be reported; kept: a call peeked at the entry `at` and left it; free: entries that went with calls that never
+    returned; delivered_loss: the present loss and how often it was reported; taken: calls beyond the first unused one; last:
     the last record that was delivered or is in a loss; reached: the last that was delivered or is a loss's first."""
     __slots__ = ("at", "begun", "ended", "closes", "owes", "excused", "kept", "free", "delivered_loss", "next_call",
                  "taken", "joined", "last", "reached")
@@ -59,11 +66,13 @@ class Delivery:
         self.registrations = port.registrations
         self.parameter_kinds = [r.parameter_kinds for r in port.registrations]
         self.kinds = set().union(*(r.kinds for r in port.registrations), *self.parameter_kinds)
-        self.unfinished = [c for c in port.gets if c.result is None]
+        # The most entries that calls which never returned can have taken.
+        self.unfinished = sum(c.a.get("max", 1) for c in port.gets if c.result is None)
         close = port.handle.closed
         self.closed_at = close.end if close else FOREVER
-        self.calls = sorted((c for c in port.gets if c.result in (TAKEN, KEPT, NOTHING)
-                             and not (c.result == TAKEN and c.o.get("initial"))), key=lambda c: c.begin)
+        self.calls = sorted(filter(says_something, port.gets), key=lambda c: c.begin)
+        ends = {id(c.a): at + 1 for at, c in enumerate(self.calls)}
+        self.block_ends = [ends[id(c.a)] for c in self.calls]  # the events of a block share `a`
         self.asks_for_loss = any(r.lost for r in port.registrations)
         self.closing = [i for i, r in enumerate(port.registrations) if r.handle_close]
 
@@ -189,7 +198,7 @@ class Delivery:
             return self._tell_loss(w, call)
         if special in ("current", "stale"):
             return self._tell_currency(w, call, special)
-        asks = [r for r in self.registrations if r.key == call.o["key"] and (
+        asks = [r for r in self.registrations if r.has_key_of(call) and (
             r.reconnect if special == "reconnect" else r.lost if special == "lost" else
             r.quorum if special.startswith("quorum") else r.cluster_state)]
         if w.kept or not asks:
@@ -203,7 +212,7 @@ class Delivery:
 
     def _tell_currency(self, w, call, special):
         """port.current says as much as a call that finds nothing."""
-        if not any(r.key == call.o["key"] and special in r.currency for r in self.registrations):
+        if not any(r.has_key_of(call) and special in r.currency for r in self.registrations):
             return []
         return self._tell_nothing(w, call) if special == "current" else [w.copy()]
 
@@ -211,7 +220,7 @@ class Delivery:
         ways = []
         for i in self.closing:
             r = self.registrations[i]
-            if w.closes >> i & 1 or r.close.begin > call.end or r.key != call.o["key"]:
+            if w.closes >> i & 1 or r.close.begin > call.end or not r.has_key_of(call):
                 continue
             if r.names is not None and "name" in call.o and call.o["name"] not in r.names:
                 continue
@@ -256,17 +265,16 @@ class Delivery:
 
     def _fits(self, call):
         o = call.o
-        key = o["key"]
         if "revision" in o:
             revision = o["revision"]
-            return lambda e: e.record.revision == revision and e.registration.key == key
+            return lambda e: e.record.revision == revision and e.registration.has_key_of(call)
         if "otype" in o:
-            return lambda e: e.registration.key == key and self._fits_v2(o, e.record)
+            return lambda e: e.registration.has_key_of(call) and self._fits_v2(o, e.record)
         if "flag" in o:
             flag, name = o["flag"], o.get("name")
-            return lambda e: (e.record.kind.v1 == flag and e.registration.key == key and
+            return lambda e: (e.record.kind.v1 == flag and e.registration.has_key_of(call) and
                               (name is None or clip(e.record.name) == name))
-        return lambda e: e.registration.key == key
+        return lambda e: e.registration.has_key_of(call)
 
     @staticmethod
     def _fits_v2(o, record):
@@ -345,14 +353,17 @@ class Delivery:
     # ---- the calls, in whatever order they can have been ----
 
     def _candidates(self, w):
-        """Calls that can have been the next one: no other unused one had returned before they began."""
+        """Calls that can have been the next one: no other unused one had returned before they began.
+        Of a block it is only the first unused event."""
         found, earliest = [], FOREVER
         at = w.next_call
         while at < len(self.calls) and self.calls[at].begin <= earliest:
-            if at not in w.taken:
-                found.append(at)
-                earliest = min(earliest, self.calls[at].end)
-            at += 1
+            if at in w.taken:
+                at += 1
+                continue
+            found.append(at)
+            earliest = min(earliest, self.calls[at].end)
+            at = self.block_ends[at]
         found.sort(key=lambda i: self.calls[i].end)
         return [i for i in found if self.calls[i].begin <= earliest]
 
@@ -371,7 +382,7 @@ class Delivery:
         for i in self._candidates(w):
             call = self.calls[i]
             same = (call.result,) + tuple(v for k, v in call.o.items() if k not in ("t", "n", "p"))
-            if same in said:
+            if same in said and "max" not in call.a:  # blocks that begin alike go on differently
                 continue
             said.add(same)
             for delivered in self._follow(w, call):
@@ -380,14 +391,13 @@ class Delivery:
         return ways
 
     def _steps_freely(self, w):
-        """As if one of the calls that never returned had taken the next entry with it."""
-        e = self.entry(w.at)
-        if e is None or w.kept or w.free >= len(self.unfinished):
-            return []
-        freed = w.copy()
-        freed.free += 1
-        freed.at += 1
-        return self._steps(freed) or self._steps_freely(freed)
+        """As if one of the calls that never returned had taken the next entries with it."""
+        freed, ways = w.copy(), []
+        while not ways and self.entry(freed.at) and not w.kept and freed.free < self.unfinished:
+            freed.free += 1
+            freed.at += 1
+            ways = self._steps(freed)
+        return ways
 
     def check(self):
         """None, or the first deviation."""
@@ -435,7 +445,7 @@ class Delivery:
                                                                                              o.get("oflag")))
         if o.get("lost_first"):
             return "a loss of %d to %d (%d)" % (o["lost_first"], o["lost_last"], o["lost_count"])
-        return "%s %r key %d%s" % (what, o.get("name"), o["key"],
+        return "%s %r key %s%s" % (what, o.get("name"), o.get("key"),
                                    ", revision %d" % o["revision"] if o.get("revision") else "")
 
     def _life_of(self, index):
@@ -464,7 +474,7 @@ class Delivery:
                          "there is nothing, but %s has not come" % missing.record)
 
     def _explain_close(self, w, call):
-        those = [i for i in self.closing if self.registrations[i].key == call.o["key"]]
+        those = [i for i in self.closing if self.registrations[i].has_key_of(call)]
         if not those:
             return Deviation("complete", call, "%s, which no registration with that key has to get" % self._said(call))
         if all(w.closes >> i & 1 for i in those):
@@ -555,7 +565,7 @@ class Delivery:
         return Deviation("complete", call, "%s: nothing that is left to deliver is like it" % self._said(call))
 
     def _explain_out_of_range(self, call, record):
-        mine = [r for r in self.registrations if r.key == call.o["key"] and r.matches(record)]
+        mine = [r for r in self.registrations if r.has_key_of(call) and r.matches(record)]
         if not mine:
             return Deviation("complete", call, "%s matches no registration with that key" % record)
         if record.index <= min(r.low for r in mine):

@@ -2,11 +2,12 @@
 """Reads the recorded calls and says what stood behind their handles."""
 
 import bisect
+import copy
 import glob
 import json
 import os
 
-from . import log as logs
+from . import blocks, log as logs
 from .cluster import unite
 from .kinds import (CLUSTER, GROUP, HANDLE_CLOSE, KINDS, LINK, NETWORK, NODE, QUORUM, RECONNECT,
                     REGISTRY, REGISTRY_SUBTREE, RESOURCE, TYPE, V2_HANDLE_CLOSE, V2_LOST, V2_RECONNECT, V2_STATE,
@@ -25,7 +26,7 @@ CLUSTER_OF = {"GetClusterFromNode", "GetClusterFromGroup", "GetClusterFromResour
 KEY_OPENS = {"ClusterRegOpenKey", "ClusterRegCreateKey"}
 CLOSES = {"CloseCluster", "CloseClusterNode", "CloseClusterGroup", "CloseClusterResource", "CloseClusterNetwork",
           "CloseClusterNetInterface", "ClusterRegCloseKey", "CloseClusterNotifyPort", "CloseHandle"}
-GETS = {"GetClusterNotify", "GetClusterNotifyV2", "ClusportGetNotification"}
+GETS = {"GetClusterNotify", "GetClusterNotifyV2", "ClusportGetNotification", "ClusportGetEvents"}
 
 
 def clip(text):
@@ -84,6 +85,10 @@ class Registration:
         if self.port.version == 3:
             return PARAMETER_KINDS
         return PARAMETER_KINDS.difference(*(r.kinds for r in self.port.registrations if r.call is self.call))
+
+    def has_key_of(self, call):
+        """An event of a block has no key, so it can be for any registration."""
+        return call.o.get("key", self.key) == self.key
 
     def matches(self, record):
         if record.number not in self.kinds:
@@ -178,6 +183,7 @@ class History:
         log, incarnation = by_state[c.process]
         commit = logs.Commit()
         commit.begin, commit.end, commit.result, commit.incarnation = c.begin, c.end, c.result, incarnation
+        commit.synced = c.o.get("synced", 0)
         commit.drop, commit.where, commit.replaced = c.a["drop"], c, False
         commit.history, commit.tail, commit.applied, commit.cut = (c.a[k] for k in ("history", "tail", "applied", "cut"))
         commit.records = self._records(c, data, "records", c.a["from"], c.a["to"])
@@ -361,7 +367,24 @@ class History:
     def _get(self, c):
         port = self._port_of(c, c.a["port"])
         if port:
-            port.gets.append(c)
+            port.gets += self._split_block(port, c) if "block" in c.o else [c]
+
+    def _split_block(self, port, c):
+        """Returns a call for each event of the block. They share the times and the arguments."""
+        form, calls = port.call.a.get("format"), []
+        if form not in (blocks.JSON, blocks.COLUMNS):  # a text for people names no change
+            for r in port.registrations:
+                r.unsure = True
+            return []
+        try:
+            events = blocks.events_of(form, bytes.fromhex(c.o["block"]), c.o["count"])
+        except (ValueError, LookupError) as e:
+            self.complain("complete", c, "its block is not %d events: %s" % (c.o["count"], e))
+            return []
+        for event in events:
+            calls.append(copy.copy(c))
+            calls[-1].o = {k: clip(v) if isinstance(v, str) else v for k, v in event.items()}
+        return calls
 
     def log_of(self, handle):
         """Returns the log of a handle, which is the cluster's if the program may change between nodes."""

@@ -102,12 +102,12 @@ class Commit:
     """result None: it never returned. tail: its records are only the end of a replicated journal, and may be cut; applied:
     the last revision of that end that is known to be committed; cut: the rest was removed first; copied: what came from
     another node's journal, or None; history: which cluster's journal it is; gap: a restore has left out the revisions from
-    this one up to its records, or 0."""
+    this one up to its records, or 0; synced: when the disk had it, or 0 if it needed no sync."""
     __slots__ = ("begin", "end", "result", "records", "drop", "incarnation", "where", "replaced", "history", "tail",
-                 "applied", "cut", "copied", "gap")
+                 "applied", "cut", "copied", "gap", "synced")
 
     def __init__(self):
-        self.gap = 0
+        self.gap = self.synced = 0
 
 
 class Log:
@@ -144,11 +144,11 @@ class Log:
             elif uncertain and c.cut and not c.records and not uncertain.records and c.applied < uncertain.applied:
                 self._settle(uncertain)  # a cut would write committed entries again, unless they were applied
             elif uncertain and uncertain.records and c.result == DONE and not (c.records or c.cut or c.copied is not None):
-                self._take(c, c.end)  # it applies only older entries, so the next commit decides
+                self._take(c, c.synced or c.end)  # it applies only older entries, so the next commit decides
                 continue
             uncertain = None
             if c.result == DONE:
-                self._take(c, c.end)
+                self._take(c, c.synced or c.end)
             else:
                 self._check_commit(c)
                 uncertain = c

@@ -86,7 +86,7 @@ def closes(history, port):
 
 
 def says_what_is_kept(port):
-    """A notification must say the same about its revision as the journal."""
+    """Each field that a notification has must say the same about its revision as the journal."""
     for c in port.gets:
         o = c.o
         if c.result != TAKEN or not o.get("revision") or o.get("initial"):
@@ -95,13 +95,13 @@ def says_what_is_kept(port):
         if record is None:
             continue  # delivery.py finds it
         if o["kind"] == "registry.value" and record.number in PARAMETER_KINDS:
-            record = next((value for value in as_values(record) if clip(value.parent) == o.get("parent")), record)
-        if (o["transaction"], bool(o["last"])) != (record.transaction, record.last):
+            record = next((value for value in as_values(record) if o.get("parent", "") in (None, clip(value.parent))), record)
+        if o["transaction"] is not None and (o["transaction"], bool(o["last"])) != (record.transaction, record.last):
             return [("atomic", c, "it gives transaction %d%s; %s is of %d%s" % (
                 o["transaction"], " (last)" if o["last"] else "", record, record.transaction,
                 " (last)" if record.last else ""))]
         for said in ("id", "parent", "node", "name", "type"):
-            if o.get(said, "") != clip(getattr(record, said)):
+            if o.get(said, "") not in (None, clip(getattr(record, said))):
                 return [("durable", c, "it gives %r as the %s of %s, which has %r in the journal" % (
                     o.get(said), said, record, getattr(record, said)))]
         if (o["kind"], o["time"]) != (record.kind.name, record.time):
