@@ -150,11 +150,12 @@ def keeps_what_it_acknowledged(history):
 
 
 def carries_out_once(history, cluster):
-    """A request that was sent again to another leader. One that failed may have been carried out, too."""
+    """A request that was sent again to another leader. One that failed may have been carried out, too.
+    So may one of a program that has opened a cluster by its name, and has no known log."""
     asked, values = {}, Acknowledged(cluster).values
     for c in history.calls:
         handle = c.f == "ClusterRegSetValue" and history._table(c.process).get(c.a["h"])
-        if handle and handle.kind == REGISTRY and history.log_of(handle) in [cluster] + cluster.nodes:
+        if handle and handle.kind == REGISTRY and history.log_of(handle) in [cluster, None] + cluster.nodes:
             data = wire_value(c.a["type"], bytes.fromhex(c.a["data"]), c.a.get("wide", 4)) if "data" in c.a else None
             asked.setdefault((fold(clip(handle.name)), fold(c.a.get("name", ""))), []).append(data and data.rstrip(b"\0"))
     for key, wanted in asked.items():
