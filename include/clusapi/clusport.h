@@ -118,9 +118,14 @@ typedef struct CLUSPORT_FILTER {
 #define CLUSPORT_FORMAT_TEXT 2
 #define CLUSPORT_FORMAT_SHORT_TEXT 3 /* the same, with long values cut to suit a screen */
 /* This format is only for ClusportGetEvents(). Each line is a JSON array with one field of all
- * events, so an interpreter parses only what it needs. The lines are the fields of Python's
- * clusport.Event in their order, and later releases may append others. A time is in nanoseconds,
- * lost revisions are [first, last], and bytes are {"\u0000": "hexadecimal digits"}. */
+ * events, so an interpreter parses only what it needs. Later releases may append lines to these:
+ *   kind, name, id, type, group, node, old, new, revision, time, reason, detail, program, initial,
+ *   lost, uid, cluster, failure, selection
+ * They are as in clusport-events(7), where node is "owner", and reason, program and uid belong to
+ * "actor". But time is in nanoseconds since 1970, lost is [first, last], and uid is only that of a
+ * local user's request. In old and new, numbers are unsigned if their type is, bytes are
+ * {"\u0000": "hex digits"}, and a group's nodes, a node's groups and a resource's group are names.
+ * A missing text is "", a missing revision is 0, and anything else that is missing is null. */
 #define CLUSPORT_FORMAT_COLUMNS 4
 /* Add this flag if the socket leads to another machine. Its users are then named "uid N". */
 #define CLUSPORT_FORMAT_FOREIGN_USERS 0x100u
@@ -308,7 +313,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 typedef struct CLUSPORT_EVENTS {
     DWORD cbSize;
     DWORD dwCount;
-    const char *pData; /* the events in the port's format, each with a line feed; then a NUL */
+    const char *pData; /* lines in the port's format, each with a line feed; then a NUL */
     DWORD cbData;      /* without the NUL */
     /* This is the position behind the last of them. The history is "" while that is unknown. */
     ULONGLONG ullRevision;
