@@ -170,7 +170,7 @@ class Top(CommandTest):
             self.assertIn("  " + row, self.terminal(24, columns, command=(CLUSPORT, "top", "-1")).shows("EVENTS"))
         for columns, lines in {40: ["       clusport node pause NODE [--drain", "           [--to NODE] [--wait"],
                                39: ["       clusport node pause NODE", "           [--drain [--to NODE] [--wait"]}.items():
-            self.assertEqual(self.terminal(50, columns, command=(CLUSPORT, "node", "--help")).shows("says more")[2:4], lines)
+            self.assertEqual(self.terminal(50, columns, command=(CLUSPORT, "node", "--help")).shows("says more")[3:5], lines)
 
     def test_names_of_others(self):
         self.dummy(WIDE)
