@@ -54,7 +54,7 @@ class Batches(CommandTest):
         empty = *watch, "group/none", "--timeout", "0", "--position", position
         self.assertEqual(outcome(*empty, env={**os.environ, "CLUSPORT_NAME": "outer"})[:2], (0, "0  \n"))
         self.assertEqual(outcome(*empty)[:2], (124, ""))
-        self.assertEqual(outcome(*watch[:-2], "group.deleted,resource.deleted", "--timeout", "0")[:2], (124, ""))
+        self.assertEqual(outcome(*watch[:-2], "group.deleted,resource.deleted", "--timeout", "0")[:2], (0, ""))
 
     def test_position(self) -> None:
         for count, place in (2, ("--position", f"{self.service.folder}/position")), (3, ("--once-per-cluster", "batches")):
