@@ -271,8 +271,7 @@ static bool has_whole_group_failed(struct cli *cli, const struct cli_object *gro
     json_auto_t *id = ask_text(group->group, CLUSCTL_GROUP_GET_ID);
     if (!status || !json_is_string(id))
         return true;
-    STATUS_FOREACH(row, status->groups)
-    {
+    STATUS_FOREACH (row, status->groups) {
         if (strcmp(row->id, json_string_value(id)) == 0)
             return strcmp(status_actual_state(row), "Failed") == 0;
     }
