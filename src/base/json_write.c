@@ -102,10 +102,12 @@ static void put_json_string(struct buffer *b, const char *text, size_t size, boo
     if (!text_is_utf8(text + plain, size - plain))
         b->failed = true;
     for (size_t at = plain; at < size; at++) {
-        if (must_be_escaped((uint8_t)text[at]))
+        const size_t begin = at;
+        while (at < size && !must_be_escaped((uint8_t)text[at]))
+            at++;
+        buffer_append(b, text + begin, at - begin);
+        if (at < size)
             append_json_escape(b, (uint8_t)text[at], is_stored);
-        else
-            buffer_append(b, text + at, 1);
     }
     buffer_append(b, "\"", 1);
 }

@@ -35,7 +35,7 @@ static struct quoted begin_quoted(char *out, size_t size)
 
 /* Besides C0 and C1 these are the characters that change the direction of the text or break its
  * lines. */
-static bool is_control_character(uint32_t c)
+static inline bool is_control_character(uint32_t c)
 {
     return c < ' ' || (c >= 0x7f && c < 0xa0) || c == 0x61c || c == 0x200e || c == 0x200f ||
            (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
@@ -57,13 +57,29 @@ static size_t printable_ascii_length(const char *text, size_t size)
     return at;
 }
 
+/* Returns the length of the beginning that is UTF-8 without control characters. */
+static size_t printable_length(const char *text, size_t size)
+{
+    size_t at = printable_ascii_length(text, size);
+    while (at < size) {
+        uint32_t c = (uint8_t)text[at];
+        const size_t length = c < 0x80 ? 1 : utf8_decode(text + at, size - at, &c);
+        if (length == 0 || is_control_character(c))
+            break;
+        at += length;
+    }
+    return at;
+}
+
 static void put_for_terminal(struct quoted *q, const char *text, const char *end, const char *keep)
 {
     while (text < end) {
         char escape[16];
         uint32_t c = 0;
-        const size_t plain = printable_ascii_length(text, (size_t)(end - text));
-        const size_t fitting = q->length < q->size ? MIN(plain, q->size - q->length - 1) : 0;
+        const size_t plain = printable_length(text, (size_t)(end - text));
+        size_t fitting = q->length < q->size ? MIN(plain, q->size - q->length - 1) : 0;
+        while (fitting < plain && (text[fitting] & 0xc0) == 0x80) /* inside a character */
+            fitting--;
         put_quoted(q, text, fitting);
         q->length += plain - fitting;
         text += plain;
@@ -72,7 +88,7 @@ static void put_for_terminal(struct quoted *q, const char *text, const char *end
         const size_t length = utf8_decode(text, (size_t)(end - text), &c);
         if (length == 0)
             put_quoted(q, escape, (size_t)sprintf(escape, "\\x%02x", (unsigned char)*text));
-        else if (is_control_character(c) && (c == 0 || !strchr(keep, *text)))
+        else if (c == 0 || !strchr(keep, *text))
             put_quoted(q, escape, (size_t)sprintf(escape, "\\u%04x", (unsigned)c));
         else
             put_quoted(q, text, length);
@@ -147,7 +163,7 @@ size_t quote_for_shell(char *out, size_t size, const char *text, enum quote_styl
 void quote_append_for_shell(struct buffer *b, const char *text)
 {
     const size_t length = strlen(text);
-    if (printable_ascii_length(text, length) == length && !memchr(text, '\'', length)) {
+    if (printable_length(text, length) == length && !memchr(text, '\'', length)) {
         buffer_append(b, "'", 1);
         buffer_append(b, text, length);
         buffer_append(b, "'", 1);

@@ -65,6 +65,8 @@ static void test_a_terminal_gets_only_text(void **state)
     assert_string_equal(out, "ü\\u001b\\u009b\\u202e\\x9b\n\\u0009\\u007f");
     assert_int_equal(quote_for_terminal(out, 3, "aüb", ""), 4);
     assert_string_equal(out, "a");
+    assert_int_equal(quote_for_terminal(out, 6, "ü😀b", ""), 7);
+    assert_string_equal(out, "ü");
     assert_int_equal(quote_for_terminal(NULL, 0, "\033", ""), 6);
 }
 
