@@ -23,7 +23,8 @@
 struct metrics_reading {
     bool is_openmetrics;
     uint64_t started, finished; /* numbers of readings; they differ while one runs */
-    char *text;                 /* result of the last finished reading */
+    unsigned scrapes;           /* that wait */
+    char *text;                 /* result of the last reading, until the last scrape takes it */
 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the readings */
@@ -97,9 +98,11 @@ char *metrics_text(bool is_openmetrics, const char *timeout)
     struct metrics_reading *r = &readings[is_openmetrics];
     char *text = NULL;
     pthread_mutex_lock(&lock);
+    r->scrapes++;
     /* A reading that already runs may lack changes from before this request. */
     if (await_metrics_reading(r, r->started + 1, scrape_patience_ns(timeout)))
-        text = or_exit(strdup(r->text));
+        text = r->scrapes == 1 ? TAKE_PTR(r->text) : or_exit(strdup(r->text));
+    r->scrapes--;
     pthread_mutex_unlock(&lock);
     return text ? text : write_all_metrics(is_openmetrics, false);
 }

@@ -22,10 +22,9 @@ static void put_metric_text(struct buffer *out, const char *text)
 static void put_label_value(struct buffer *out, const char *text)
 {
     for (;; text++) {
-        const char *plain = text;
-        while (*text && *text != '\n' && *text != '"' && *text != '\\')
-            text++;
-        buffer_append(out, plain, (size_t)(text - plain));
+        const size_t plain = strcspn(text, "\n\"\\");
+        buffer_append(out, text, plain);
+        text += plain;
         if (!*text)
             return;
         buffer_append(out, (char[]){'\\', *text == '\n' ? 'n' : *text}, 2);
