@@ -28,17 +28,37 @@ static ucs4_t plain_letter(ucs4_t c)
     return c && found ? (ucs4_t)latin[found - foreign] : c;
 }
 
+/* Returns whether normalization, which is slow, surely keeps the name. Nothing combines before
+ * U+0300, so only a compatibility form could change it. */
+static bool is_normal_latin(const uint8_t *name, size_t size)
+{
+    ucs4_t c, parts[UC_DECOMPOSITION_MAX_LENGTH];
+    for (size_t at = 0; at < size;) {
+        int tag = UC_DECOMP_CANONICAL;
+        at += (size_t)u8_mbtouc(&c, name + at, size - at);
+        if (c >= 0x300 ||
+            (c >= 0x80 && uc_decomposition(c, &tag, parts) >= 0 && tag != UC_DECOMP_CANONICAL))
+            return false;
+    }
+    return true;
+}
+
 char *name_appearance(const char *name)
 {
-    size_t size = 0, used = 0;
-    uint8_t *composed =
-        or_exit(u8_normalize(UNINORM_NFKC, (const uint8_t *)name, strlen(name), NULL, &size));
+    size_t size = strlen(name), used = 0;
+    const uint8_t *composed = (const uint8_t *)name;
+    _cleanup_free_ uint8_t *copy = NULL;
+    if (!is_normal_latin(composed, size))
+        composed = copy = or_exit(u8_normalize(UNINORM_NFKC, composed, size, NULL, &size));
     char *look = or_exit(malloc(size * 4 + 1));
     ucs4_t c;
     bool is_after_blank = true;
     for (size_t at = 0; at < size;) {
         at += (size_t)u8_mbtouc(&c, composed + at, size - at);
-        if (uc_is_property_white_space(c)) {
+        if (c > ' ' && c <= '~') {
+            look[used++] = (char)(c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c);
+            is_after_blank = false;
+        } else if (uc_is_property_white_space(c)) {
             if (!is_after_blank)
                 look[used++] = ' ';
             is_after_blank = true;
@@ -50,7 +70,6 @@ char *name_appearance(const char *name)
     if (used > 0 && look[used - 1] == ' ')
         used--;
     look[used] = '\0';
-    free(composed);
     return look;
 }
 
@@ -99,8 +118,8 @@ json_t *names_that_look_alike(const struct map *objects)
         if (first) {
             json_put(alike, first, json_true());
             json_put(alike, e->key, json_true());
-        } else {
-            json_put(first_of_look, look, json_string(e->key));
+        } else if (json_object_set_new_nocheck(first_of_look, look, json_string_nocheck(e->key))) {
+            or_exit(NULL);
         }
     }
     return alike;

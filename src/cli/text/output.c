@@ -85,18 +85,18 @@ static char *field_text(const json_t *object, const char *key)
 
 int character_width(wchar_t c)
 {
-    const int width = wcwidth(c);
+    const int width = c >= ' ' && c < 0x7f ? 1 : wcwidth(c);
     return width < 0 ? 1 : width;
 }
 
 int text_width(const char *text)
 {
     int width = 0;
-    for (size_t used; *text; text += MAX(used, (size_t)1)) {
+    for (const char *end = text + strlen(text); text < end;) {
         uint32_t c = 0;
-        const bool is_ascii = (uint8_t)*text < 0x7f;
-        used = is_ascii ? 1 : utf8_decode(text, strnlen(text, 4), &c);
-        width += is_ascii || used == 0 ? 1 : character_width((wchar_t)c);
+        const size_t used = (uint8_t)*text < 0x80 ? 0 : utf8_decode(text, (size_t)(end - text), &c);
+        width += used == 0 ? 1 : character_width((wchar_t)c);
+        text += MAX(used, (size_t)1);
     }
     return width;
 }

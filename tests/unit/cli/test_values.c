@@ -271,6 +271,8 @@ static void test_appearance_of_names(void **state)
         {"A ", "a"},
         {"\u00a0 a \t b\u2003", "a b"},
         {"a\u200b\u00adb \u200b c", "ab c"},
+        {"Z\u00dcRICH-\u0141", "z\u00fcrich-\u0142"},
+        {"\u00fc\u00b2\u0133", "\u00fc2ij"},
         {"a\u2013b\u2014c", "a-b-c"},
         {"\ufb01\uff21u\u0308", "fia\u00fc"},
         {"\u0410\u0435\u043e\u0440\u0441\u0443\u0445\u0456\u0458\u0455\u04bb\u0501",
