@@ -12,6 +12,7 @@ from collections import deque
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import contextmanager
 from ctypes import POINTER, byref, c_int, c_uint64, c_void_p, sizeof, string_at
+from itertools import repeat, starmap
 from time import monotonic
 from typing import Any, Optional, Union
 
@@ -249,9 +250,9 @@ class Watch(Iterator[Event]):
         """Hands fetched events to the program."""
         events: list[Event] = []
         try:
-            while len(events) < count and not self._closed:
-                events.append(self._fetched.popleft())
-        except IndexError:
+            if not self._closed:
+                events.extend(starmap(self._fetched.popleft, repeat((), count)))
+        except IndexError:  # another thread has taken the rest
             pass
         if events:
             self._got = self._unsaved = events[-1]
