@@ -17,6 +17,7 @@
 struct json_parser {
     const char *start, *at, *end;
     unsigned depth;
+    struct buffer texts; /* a stack: the names of the open members, and the text being read */
     struct json_text_lines *lines; /* NULL if the caller needs no lines */
     const char *counted;           /* lines before this are counted */
     /* Accepts comments and a comma after the last item, because people write files. */
@@ -35,11 +36,16 @@ static bool json_parser_skip_comment(struct json_parser *p)
     return true;
 }
 
+static bool is_json_space(char c)
+{
+    return c == ' ' || c == '\t' || c == '\r' || c == '\n';
+}
+
 /* Skips whitespace and comments. Returns the next character, or 0 at the end. */
 static char json_parser_peek(struct json_parser *p)
 {
     do
-        while (p->at < p->end && strchr(" \t\r\n", *p->at) && *p->at)
+        while (p->at < p->end && is_json_space(*p->at))
             p->at++;
     while (json_parser_skip_comment(p));
     return p->at < p->end ? *p->at : '\0';
@@ -99,28 +105,31 @@ static bool json_read_escape(struct json_parser *p, struct buffer *out)
     return size > 0;
 }
 
-/* Reads a text in quotes. The result is malloc'ed. */
-static char *json_read_text(struct json_parser *p)
+/* Reads a text in quotes, and appends it to p->texts with a NUL. The result is valid until the next
+ * call. */
+static const char *json_read_text(struct json_parser *p)
 {
-    _cleanup_(buffer_fini) struct buffer out = {0};
+    struct buffer *out = &p->texts;
+    const size_t begin = out->size;
     if (!json_parser_take(p, '"'))
         return json_parser_fail(p, "a quoted string is expected");
     for (;;) {
-        const char *from = p->at;
-        while (p->at < p->end && (unsigned char)*p->at >= 0x20 && *p->at != '"' && *p->at != '\\')
-            p->at++;
+        const char *from = p->at, *to = from;
+        while (to < p->end && (unsigned char)*to >= 0x20 && *to != '"' && *to != '\\')
+            to++;
+        p->at = to;
         if (!text_is_utf8(from, (size_t)(p->at - from)))
             return json_parser_fail(p, "the text is not UTF-8");
-        buffer_append(&out, from, (size_t)(p->at - from));
+        buffer_append(out, from, (size_t)(p->at - from));
         if (p->at == p->end || (unsigned char)*p->at < 0x20)
             return json_parser_fail(p, "a string is not terminated on its line");
         if (*p->at++ == '"')
             break;
-        if (!json_read_escape(p, &out))
+        if (!json_read_escape(p, out))
             return json_parser_fail(p, "invalid escape sequence");
     }
-    buffer_append(&out, "", 1);
-    return buffer_failed(&out) ? NULL : (char *)buffer_take(&out, &(size_t){0});
+    buffer_append(out, "", 1);
+    return buffer_failed(out) ? NULL : (const char *)out->data + begin;
 }
 
 static json_t *json_read_number(struct json_parser *p)
@@ -192,7 +201,8 @@ static int json_read_member(struct json_parser *p, json_t *object)
 {
     if (json_parser_note_line(p, object) < 0)
         return -1;
-    _cleanup_free_ char *name = json_read_text(p);
+    const size_t begin = p->texts.size;
+    const char *name = json_read_text(p);
     if (!name)
         return -1;
     if (json_object_get(object, name))
@@ -200,6 +210,8 @@ static int json_read_member(struct json_parser *p, json_t *object)
     else if (!json_parser_take(p, ':'))
         json_parser_fail(p, "':' is expected");
     json_t *value = p->mistake ? NULL : json_read_value(p);
+    name = (const char *)p->texts.data + begin; /* the value's texts may have moved it */
+    p->texts.size = begin;
     return value ? json_object_set_new_nocheck(object, name, value) : -1;
 }
 
@@ -240,7 +252,9 @@ static json_t *json_read_value(struct json_parser *p)
         return list;
     }
     case '"': {
-        _cleanup_free_ char *text = json_read_text(p);
+        const size_t begin = p->texts.size;
+        const char *text = json_read_text(p);
+        p->texts.size = begin;
         return text ? json_string_nocheck(text) : NULL;
     }
     case 't':
@@ -268,6 +282,7 @@ static int json_parse_text(const char *text, size_t size, bool is_file,
         json_parser_fail(&p, "'{' or '[' is expected");
     else
         root = json_read_value(&p);
+    buffer_fini(&p.texts);
     if (root && (json_parser_peek(&p) || p.at < p.end))
         json_parser_fail(&p, "unexpected text after the value");
     if (p.mistake) {
