@@ -67,6 +67,7 @@ void status_free(struct cluster_status *s)
     json_decref(s->silence);
     json_decref(s->forecast);
     json_decref(s->node_properties);
+    json_decref(s->history);
     json_decref(s->problems);
     json_decref(s->kept);
     LocalFree(s->objects);

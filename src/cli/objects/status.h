@@ -58,6 +58,7 @@ struct cluster_status {
     json_t *forecast;        /* result of fetch_brief_forecast(), or NULL */
     bool has_forecast;       /* there is one, and it is not that of a single machine */
     json_t *node_properties; /* after status_read_node_properties(): maps ids to them */
+    json_t *history; /* the incidents and outages that explain the states; NULL if all is well */
 
     json_t *problems;
 

@@ -199,12 +199,17 @@ static json_t *problem_lines_to_json(const struct problem_lines *lines)
 static json_t *affected_to_json(const struct affected *a)
 {
     const char *type = affected_names[a->type];
-    _cleanup_free_ char *text = formatted_text("%s '%s' is %s", type, a->name, a->state);
+    char *text = formatted_text("%s '%s' is %s", type, a->name, a->state);
     if (*a->note)
         append_piece(&text, ": ", a->note);
     const bool is_down = a->effect == EFFECT_DOWN || a->effect == EFFECT_PENDING;
-    return json_pack("{s:s, s:s, s:b, s:s, s:s}", "type", type, "name", a->name, "down", is_down,
-                     "effect", problem_effect_name(a->effect), "text", text);
+    json_t *o = or_exit(json_object());
+    json_put(o, "type", json_string(type));
+    json_put(o, "name", json_string(a->name));
+    json_put(o, "down", json_boolean(is_down));
+    json_put(o, "effect", json_string(problem_effect_name(a->effect)));
+    json_put(o, "text", json_take_text(text));
+    return o;
 }
 
 static json_t *condition_to_json(const struct rated_condition *rated)

@@ -108,14 +108,20 @@ const struct view_record *view_find_outage(const struct cluster_view *v, const c
     return last;
 }
 
+/* Returns when the superseded incident began if the group was down throughout it, or else "". */
+static const char *parse_down_since(const json_t *superseded)
+{
+    if (!superseded)
+        return "";
+    const struct incident_info earlier = incident_info_read(superseded);
+    return incident_was_all_downtime(&earlier) ? earlier.began : "";
+}
+
 static void parse_view_history(struct cluster_view *v, const struct problem_facts *f)
 {
     JSON_FOREACH (row, json_object_get(f->history, "incidents")) {
         struct view_record incident = parse_view_record(row);
-        const struct incident_info earlier =
-            incident_info_read(json_object_get(f->superseded, incident.group));
-        if (incident_was_all_downtime(&earlier))
-            incident.down_since = earlier.began;
+        incident.down_since = parse_down_since(json_object_get(f->superseded, incident.group));
         VECTOR_APPEND(v->incidents, incident);
     }
     JSON_FOREACH (row, json_object_get(f->history, "outages")) {

@@ -200,7 +200,7 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster,
         put_resource_metrics(p, &s->resources);
         put_promoted(p, &s->resources);
     }
-    metrics_put_incidents(p, cluster, &s->groups, s->is_stale);
+    metrics_put_incidents(p, cluster, s);
     metrics_put_fencings(p, &s->nodes);
     put_port_metrics(p, cluster);
 }

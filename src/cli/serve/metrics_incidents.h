@@ -14,10 +14,10 @@
  * before the first event of a port, and when the cluster has a new history. */
 void metrics_incidents_begin(HCLUSTER cluster);
 void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events of all kinds */
-/* If `is_stale` is set, it is unknown which incidents are ongoing, so only the counters are
+/* If the status is stale, it is unknown which incidents are ongoing, so only the counters are
  * written. */
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster,
-                           const struct status_rows *group_rows, bool is_stale);
+                           const struct cluster_status *s);
 /* Writes which nodes have an ongoing outage that was not planned. */
 void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster,
                          const struct status_rows *node_rows);
