@@ -6,10 +6,10 @@
 
 #include "agent/definition.h"
 #include "base/json_read.h"
+#include "base/json_text.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "catalog/stock_agents.h"
-#include "model/json_text.h"
 
 /* The required values that a resource lacks. */
 struct missing_values {

@@ -9,10 +9,10 @@
 
 #include "base/array.h"
 #include "base/buffer.h"
+#include "base/json_text.h"
 #include "base/macro.h"
 #include "base/shell_words.h"
 #include "base/text.h"
-#include "model/json_text.h"
 #include "model/model.h"
 #include "model/type_format.h"
 

@@ -8,6 +8,9 @@ base_lib = static_library('base',
 base_dep = declare_dependency(link_with: base_lib, include_directories: include_dir,
   dependencies: [threads_dep, dl_dep, rt_dep])
 
+# Apart from the others, because the library does not need jansson.
+json_text_source = files('json_text.c')
+
 # Apart from the others, because the library does not need systemd.
 worker_lib = static_library('worker', 'worker.c', include_directories: include_dir, dependencies: systemd_dep)
 worker_dep = declare_dependency(link_with: worker_lib, dependencies: [base_dep, systemd_dep])

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 
-#include "model/json_text.h"
+#include "base/json_text.h"
 
 int preview_add_warning(struct buffer *preview, const char *warning)
 {

@@ -9,12 +9,12 @@
 
 #include "agent/agent.h"
 #include "base/error.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/paths.h"
 #include "base/safe_path.h"
 #include "base/text.h"
-#include "model/json_text.h"
 #include "model/type_format.h"
 
 /* Reads the definition files, NAME.json, with one resource type each. A type whose file is gone

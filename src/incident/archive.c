@@ -6,11 +6,11 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "base/json_write.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "incident/internal.h"
-#include "model/json_text.h"
 
 char *archive_note_key(bool is_outage, int64_t id)
 {

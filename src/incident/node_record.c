@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "base/macro.h"
-#include "model/json_text.h"
 
 #define CHECKSUM_SIZE 16
 #define LATEST_MS (INT64_C(1) << 42) /* in the year 2109; nanoseconds until then do not overflow */

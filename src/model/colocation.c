@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 
+#include "base/json_text.h"
 #include "base/map.h"
-#include "model/json_text.h"
 
 #define KEY_FORMAT "follows %s" /* the note is {"group": ID} */
 #define KEY_SIZE 128

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
+#include "base/json_text.h"
 #include "model/internal.h"
-#include "model/json_text.h"
 
 /* Keeps what the layers above derive from the objects. The model stores and replicates it, and does
  * not read it. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "model/json_text.h"
+#include "base/json_text.h"
 #include "model/store.h"
 #include "model/type_format.h"
 

@@ -4,8 +4,8 @@
 
 #include <jansson.h>
 
+#include "base/json_text.h"
 #include "change/property_list.h"
-#include "model/json_text.h"
 
 /* Defines the format of a resource type's definition: its names and their values. */
 

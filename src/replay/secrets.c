@@ -6,11 +6,11 @@
 #include <glob.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "base/paths.h"
 #include "base/secret_value.h"
 #include "base/shell_words.h"
 #include "engine/types.h"
-#include "model/json_text.h"
 #include "model/type_format.h"
 #include "pacemaker-adapter/json_fields.h"
 

@@ -6,9 +6,9 @@
 
 #include "agent/metadata.h"
 #include "agent/source.h"
+#include "base/json_text.h"
 #include "base/text.h"
 #include "model/creation.h"
-#include "model/json_text.h"
 #include "model/property_effects.h"
 #include "service/container_warning.h"
 

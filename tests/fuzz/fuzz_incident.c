@@ -4,11 +4,11 @@
 #include <stdlib.h>
 
 #include "base/json_read.h"
+#include "base/json_text.h"
 #include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/mirror.h"
 #include "incident/archive.h"
 #include "model/forecast.h"
-#include "model/json_text.h"
 
 /* Each line is a note of an earlier leader (its key, a tab, its JSON), or a report of the adapter. A note makes a new leader begin.
  * Whatever they contain, programs get valid JSON. */

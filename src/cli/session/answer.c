@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "cli/session/folded.h"
 #include "cli/session/reconstruction.h"
 #include "cli/text/text.h"
@@ -177,7 +178,9 @@ json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const c
 {
     char *text = NULL;
     const DWORD r = fetch_history_text(cluster, filter, name, &text);
-    json_t *history = text ? json_loads(text, 0, NULL) : NULL;
+    json_t *history = NULL;
+    if (text) /* json_loads() takes three times as long */
+        json_text_parse(text, strlen(text), NULL, &history);
     free(text);
     if (!history)
         *ret_error = r != ERROR_SUCCESS ? r : ERROR_INVALID_DATA;

@@ -13,9 +13,9 @@
 #include "base/child.h"
 #include "base/fd_limit.h"
 #include "base/json_read.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "base/silence.h"
-#include "model/json_text.h"
 
 /* An adapter that is too old for this protocol refuses the option, so its reports are never
  * misread. */

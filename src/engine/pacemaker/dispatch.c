@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/error.h"
+#include "base/json_text.h"
 #include "engine/pacemaker/internal.h"
 #include "engine/pacemaker/mismatch.h"
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/request.h"
 #include "engine/types.h"
 #include "model/disk.h"
-#include "model/json_text.h"
 
 /* Decides where a command goes: to the model, to the adapter, or into the queue of pending.c. */
 

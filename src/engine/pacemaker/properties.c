@@ -7,12 +7,12 @@
 #include "agent/definition.h"
 #include "agent/source.h"
 #include "base/error.h"
+#include "base/json_text.h"
 #include "base/macro.h"
 #include "base/map.h"
 #include "base/text.h"
 #include "engine/pacemaker/property_text.h"
 #include "model/creation.h"
-#include "model/json_text.h"
 #include "model/schema.h"
 
 #define CLASS_NAMES "AntiAffinityClassNames"

@@ -6,11 +6,11 @@
 #include "agent/definition.h"
 #include "base/error.h"
 #include "base/json_read.h"
+#include "base/json_text.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/property_text.h"
-#include "model/json_text.h"
 
 /* Gives objects the properties of the adapter's reports. */
 

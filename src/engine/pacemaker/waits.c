@@ -3,7 +3,7 @@
 
 #include "base/error.h"
 #include "base/json_read.h"
-#include "model/json_text.h"
+#include "base/json_text.h"
 
 struct adapter_wait {
     struct adapter_wait *next;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
-#include "model/json_text.h"
+#include "base/json_text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_probe.h"
 #include "service/node/node_memory.h"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
-#include "model/json_text.h"
+#include "base/json_text.h"
 #include "service/node/node_work.h"
 
 /* A hung file system keeps a thread after the asker has given up. Repeated checks must not use up

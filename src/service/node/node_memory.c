@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "base/log.h"
-#include "model/json_text.h"
 #include "service/node/disk.h"
 
 #define MEMORY_FILE "node-memory"

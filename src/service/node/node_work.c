@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "base/text.h"
-#include "model/json_text.h"
 #include "model/model.h"
 #include "service/conditions.h"
 

@@ -3,7 +3,7 @@
 
 #include "agent/unit_facts.h"
 #include "base/clock.h"
-#include "model/json_text.h"
+#include "base/json_text.h"
 #include "service/node/node_work.h"
 
 #define PATIENCE_MS 2000 /* shorter than the asker's, who then learns of the silence */

@@ -4,10 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/disk.h"
-#include "model/json_text.h"
 #include "service/node/disk.h"
 #include "service/ops/disk_claims.h"
 

@@ -2,11 +2,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/json_text.h"
 #include "base/text.h"
 #include "engine/pacemaker/mismatch.h"
 #include "engine/unused_state.h"
 #include "model/forecast.h"
-#include "model/json_text.h"
 #include "service/forgotten_engine.h"
 #include "service/ops/disk_paths.h"
 #include "service/ops/survey.h"

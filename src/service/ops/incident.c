@@ -2,10 +2,10 @@
 #include <errno.h>
 
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "base/text.h"
 #include "engine/recorder.h"
 #include "incident/archive.h"
-#include "model/json_text.h"
 #include "service/journal_reader.h"
 #include "service/ops/incident_effects.h"
 #include "service/request.h"

@@ -3,8 +3,8 @@
 
 #include <errno.h>
 
+#include "base/json_text.h"
 #include "base/json_write.h"
-#include "model/json_text.h"
 
 #define SLACK_MS 1000
 #define ASSUMED_LEAD_MS 600000 /* for a shutdown whose beginning is not recorded, as up to 1.1.0 */

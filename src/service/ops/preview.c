@@ -2,10 +2,10 @@
 #include <errno.h>
 
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "base/text.h"
 #include "engine/preview_warning.h"
 #include "model/forecast.h"
-#include "model/json_text.h"
 #include "service/ops/disk_guard.h"
 #include "service/ops/disk_paths.h"
 #include "service/request.h"

@@ -8,6 +8,7 @@
 
 #include "agent/agent.h"
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/release.h"
@@ -15,7 +16,6 @@
 #include "base/text.h"
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/mismatch.h"
-#include "model/json_text.h"
 #include "model/type_format.h"
 #include "port/port_table.h"
 #include "service/conditions.h"

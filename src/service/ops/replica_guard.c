@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/json_read.h"
-#include "model/json_text.h"
+#include "base/json_text.h"
 #include "model/starts.h"
 
 struct replica_guard {

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "base/text.h"
 #include "catalog/stock_agents.h"
-#include "model/json_text.h"
 #include "service/node/node_work.h"
 #include "service/ops/survey.h"
 

@@ -4,10 +4,10 @@
 
 #include "agent/unit_facts.h"
 #include "base/json_read.h"
+#include "base/json_text.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "base/unit_note.h"
-#include "model/json_text.h"
 #include "service/node/node_work.h"
 #include "service/ops/disk_claims.h"
 

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "driver.h"
-#include "model/json_text.h"
 
 /* A text is read whole or not at all, whichever allocation fails. */
 

@@ -6,9 +6,9 @@
 
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/json_text.h"
 #include "engine/embedded/internal.h"
 #include "engine/validator.h"
-#include "model/json_text.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
 #include "support/no_memory.h"

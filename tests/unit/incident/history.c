@@ -2,9 +2,9 @@
 #include "unit/incident/history.h"
 
 #include "base/clock.h"
+#include "base/json_text.h"
 #include "engine/recorder.h"
 #include "incident/archive.h"
-#include "model/json_text.h"
 #include "support/test.h"
 
 #define KEPT 64

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/json_read.h"
+#include "base/json_text.h"
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/causes.h"
@@ -15,7 +16,6 @@
 #include "engine/transaction.h"
 #include "incident/incident.h"
 #include "model/forecast.h"
-#include "model/json_text.h"
 #include "support/frozen_clock.h"
 #include "support/test.h"
 #include "support/wrap.h"

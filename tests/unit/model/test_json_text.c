@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include <sys/mman.h>
 
+#include "base/json_text.h"
 #include "base/macro.h"
-#include "model/json_text.h"
 #include "support/test.h"
 
 /* A text that jansson writes is read as the same tree. */
