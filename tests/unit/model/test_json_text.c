@@ -39,6 +39,16 @@ static void a_list_can_have_many_lists(void **state)
 }
 
 /* As some editors save it. */
+static void a_name_outlasts_a_long_value(void **state)
+{
+    (void)state;
+    char text[8192];
+    snprintf(text, sizeof(text), "{\"outer\":{\"inner\":\"%08000d\"},\"next\":\"\"}", 0);
+    json_auto_t *ours = NULL, *theirs = json_loads(text, 0, NULL);
+    assert_int_equal(json_text_parse(text, strlen(text), NULL, &ours), 0);
+    assert_true(json_equal(ours, theirs));
+}
+
 static void a_byte_order_mark_is_no_text(void **state)
 {
     static const char text[] = "{\"a\":1}";
@@ -157,6 +167,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_written_is_read),
         cmocka_unit_test(a_list_can_have_many_lists),
+        cmocka_unit_test(a_name_outlasts_a_long_value),
         cmocka_unit_test(a_byte_order_mark_is_no_text),
         cmocka_unit_test(what_is_wrong_is_named_with_its_line),
         cmocka_unit_test(test_each_mistake_has_its_reason),
