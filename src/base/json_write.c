@@ -51,7 +51,8 @@ void json_key_bytes(struct buffer *b, const char *name, size_t size)
         return;
     *at = '"';
     memcpy(at + 1, name, size);
-    memcpy(at + 1 + size, "\":", 2);
+    at[1 + size] = '"';
+    at[2 + size] = ':';
 }
 
 static bool must_be_escaped(uint8_t c)

@@ -89,7 +89,7 @@ static void name_event_user_locked(struct notify_port *p, uint32_t uid)
         getpwuid_r(uid, &entry, strings, sizeof(strings), &found) == 0 && found &&
         strlen(found->pw_name) < sizeof(name.text) &&
         text_is_utf8(found->pw_name, strlen(found->pw_name)))
-        strcpy(name.text, found->pw_name);
+        snprintf(name.text, sizeof(name.text), "%s", found->pw_name);
     if (!*name.text)
         snprintf(name.text, sizeof(name.text), "uid %u", (unsigned)uid);
     pthread_mutex_lock(&p->lock);

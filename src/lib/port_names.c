@@ -279,7 +279,7 @@ static uint32_t look_up_names(struct api_object *cluster, enum object_type type,
     l->job = (struct slow_job){.run = name_lookup_run, .destroy = name_lookup_destroy};
     l->cluster = cluster;
     l->types = 1u << type;
-    strcpy(l->id, id);
+    memcpy(l->id, id, strlen(id) + 1);
     const int r = slow_job_run(&l->job, LOOKUP_MS, -1);
     if (r < 0)
         return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_TIMEOUT;

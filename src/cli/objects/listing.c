@@ -137,7 +137,7 @@ static void add_names_cell(struct table *t, const char *names)
 static int print_listed_table(struct cli *cli, const struct list_request *r,
                               const CLUSPORT_OBJECTS *all)
 {
-    const char *row[ARRAY_SIZE(r->parts)];
+    const char *row[ARRAY_SIZE(r->parts)] = {0};
     struct table t;
     table_begin(&t, r->listing->columns);
     for (size_t i = 0; i < all->cObjects; i++) {
@@ -190,7 +190,7 @@ static void put_listed_row(struct buffer *json, const struct list_request *r, co
 
 static int print_listed_json(const struct list_request *r, const CLUSPORT_OBJECTS *all)
 {
-    const char *row[ARRAY_SIZE(r->parts)];
+    const char *row[ARRAY_SIZE(r->parts)] = {0};
     struct buffer json = begin_json_list(r->listing->key);
     for (size_t i = 0; i < all->cObjects; i++)
         if (take_listed_row(r, all, i, row))

@@ -48,7 +48,8 @@ static void append_cell_value(struct buffer *out, const json_t *j)
     else if (json_is_boolean(j))
         text = json_is_true(j) ? "yes" : "no";
     else if (!text)
-        text = dumped = or_exit(json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY));
+        dumped = or_exit(json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY));
+    text = dumped ? dumped : text;
     quote_append_for_terminal(out, text, strlen(text), "");
 }
 
