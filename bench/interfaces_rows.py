@@ -8,7 +8,7 @@ from typing import NamedTuple, Optional
 
 import interfaces_meter as meter
 from interfaces_meter import has_matches
-from interfaces_sides import Cluster, Peers, curl, encode
+from interfaces_sides import Cluster, Peers, SingleMachine, curl, encode
 
 HALF, CONSTANT, LINEAR = 0.5, 0.15, 1.3  # the last two are limits for the cost of one resource, at ten times the size
 JSON_EVENT = r'^\{"revision":.*\}$'
@@ -34,7 +34,9 @@ class Row(NamedTuple):
 def rows_of_all_objects(c: Cluster, peers: Peers) -> Iterator[Row]:
     etcd = Peer("etcdctl get --prefix", meter.command(["etcdctl", "--endpoints", peers.url, "get", "--prefix", "/r/"], peers.etcd,
                                                       c.has_all_resources))
-    for words in ["export"], ["resource", "list"], ["resource", "list", "--format", "json"], ["status"], ["status", "--format", "json"]:
+    if isinstance(c, SingleMachine):  # an export leaves out what Pacemaker's tools have configured
+        yield Row("export", c.command(["export"], c.has_all_resources), etcd, HALF)
+    for words in ["resource", "list"], ["resource", "list", "--format", "json"], ["status"], ["status", "--format", "json"]:
         yield Row(" ".join(words), c.command(words, c.has_all_resources), etcd, HALF)
     yield Row("check", c.command(["check"], bool), etcd, 2 * HALF)
     yield Row("top -1", c.command(["top", "-1"], bool), etcd, 2 * HALF)
