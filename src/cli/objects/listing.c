@@ -113,6 +113,7 @@ static int take_list_options(struct cli *cli, int argc, char **argv, struct list
 static bool take_listed_row(const struct list_request *r, const CLUSPORT_OBJECTS *all, size_t i,
                             const char **row)
 {
+    PRE(r->column_count <= r->part_count);
     bool is_wanted = r->state_count == 0;
     for (size_t k = 0; k < r->part_count; k++) {
         const DWORD part = r->parts[k];
@@ -137,7 +138,7 @@ static void add_names_cell(struct table *t, const char *names)
 static int print_listed_table(struct cli *cli, const struct list_request *r,
                               const CLUSPORT_OBJECTS *all)
 {
-    const char *row[ARRAY_SIZE(r->parts)] = {0};
+    const char *row[ARRAY_SIZE(r->parts)];
     struct table t;
     table_begin(&t, r->listing->columns);
     for (size_t i = 0; i < all->cObjects; i++) {
@@ -190,7 +191,7 @@ static void put_listed_row(struct buffer *json, const struct list_request *r, co
 
 static int print_listed_json(const struct list_request *r, const CLUSPORT_OBJECTS *all)
 {
-    const char *row[ARRAY_SIZE(r->parts)] = {0};
+    const char *row[ARRAY_SIZE(r->parts)];
     struct buffer json = begin_json_list(r->listing->key);
     for (size_t i = 0; i < all->cObjects; i++)
         if (take_listed_row(r, all, i, row))

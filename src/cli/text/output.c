@@ -41,15 +41,11 @@ static void append_cell_value(struct buffer *out, const json_t *j)
     }
     if (json_is_array(j))
         return;
-    _cleanup_free_ char *dumped = NULL;
-    const char *text = json_string_value(j);
-    if (!j || json_is_null(j))
-        text = "-";
-    else if (json_is_boolean(j))
-        text = json_is_true(j) ? "yes" : "no";
-    else if (!text)
-        dumped = or_exit(json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY));
-    text = dumped ? dumped : text;
+    const char *word = !j || json_is_null(j) ? "-"
+                       : json_is_boolean(j)  ? (json_is_true(j) ? "yes" : "no")
+                                             : json_string_value(j);
+    _cleanup_free_ char *dumped = word ? NULL : json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY);
+    const char *text = word ? word : or_exit(dumped);
     quote_append_for_terminal(out, text, strlen(text), "");
 }
 
