@@ -41,10 +41,11 @@ def rows_of_all_objects(c: Cluster, peers: Peers) -> Iterator[Row]:
     yield Row("check", c.command(["check"], bool), etcd, 2 * HALF)
     yield Row("top -1", c.command(["top", "-1"], bool), etcd, 2 * HALF)
     yield Row("HTTP: /metrics", c.http("/metrics", c.has_all_resources), etcd, 2 * HALF)
-    yield Row("Python: status()", c.python("sum(r.state == 'Online' for r in c.status().resources)", c.size),
+    online = c.size + c.fence_devices
+    yield Row("Python: status()", c.python("sum(r.state == 'Online' for r in c.status().resources)", online),
               Peer("redis-py hgetall", meter.expression(
                   peers.redis_py, "sum(json.loads(v)['state'] == 'Online' for v in r.hgetall('r').values())", c.size, peers.redis)), HALF)
-    yield Row("Python: each .state", c.python("[r.state for r in c.resources.values()].count('Online')", c.size), None, LINEAR)
+    yield Row("Python: each .state", c.python("[r.state for r in c.resources.values()].count('Online')", online), None, LINEAR)
 
 
 def rows_of_one_object(c: Cluster, peers: Peers) -> Iterator[Row]:

@@ -34,6 +34,7 @@ class Cluster:
     """Its resources r0, r1, ... are online. A subclass sets `socket` and `pids`, the processes whose time counts."""
     socket: str
     pids: list[int]
+    fence_devices = 0
 
     def __init__(self, stack: ExitStack, build: str, size: int, shape: Shape) -> None:
         self.stack, self.build, self.size, self.shape = stack, build, size, shape
@@ -148,6 +149,7 @@ class SingleMachine(Cluster):
 
 class Pacemaker(Cluster):
     """Three nodes. Each resource is a group of its own, and the time is that of all their services and adapters."""
+    fence_devices = 1
 
     def __init__(self, stack: ExitStack, build: str, size: int, shape: Shape) -> None:
         super().__init__(stack, build, size, shape)
