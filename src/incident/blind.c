@@ -120,6 +120,11 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
     }
 }
 
+int64_t incidents_blind_since_ms(const struct incidents *t)
+{
+    return MIN(t->term.blind_since_ms, t->term.stored_ms);
+}
+
 void incidents_note_quiet_time(struct incidents *t, int64_t until_ns)
 {
     /* The gap begins a little before `until_ns`, because the engine may have missed a failure in

@@ -143,6 +143,8 @@ void incidents_note_quiet_time(struct incidents *t, int64_t until_ns);
  * following the cluster for `seen_ms`. Calling it again ends a suspension, and repeats the
  * unanswered questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
+/* Returns the earliest time at which the recording before incidents_resume() can have ended. */
+int64_t incidents_blind_since_ms(const struct incidents *t);
 /* Notes a node outage that the engine has seen, and that ended `ago_ms` ago. Call it just after
  * incidents_resume(). `has_gap` means that the engine did not see the outage begin. */
 void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms,

@@ -35,6 +35,9 @@ void failover_destroy(struct failover *f); /* accepts NULL */
 /* Sets the time since the machine's start, which setting the clock does not change. Call it before
  * each transaction. */
 void failover_set_time(struct failover *f, uint64_t now_ms);
+/* Sets the time until which the previous service has watched the resources. It stands for their
+ * last good check. Call it before COMMAND_NODE_STARTED. */
+void failover_set_watched_until(struct failover *f, int64_t until_ms);
 /* Applies a command like model_apply(), and decides what follows. ERROR_IO_PENDING means that it is
  * accepted and takes time. */
 uint32_t failover_apply(struct failover *f, const struct model_command *in);

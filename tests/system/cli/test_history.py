@@ -3,8 +3,11 @@
 """What happened: `clusport history` and `clusport why`, --reason, and the events of incidents and fencing."""
 
 import os
+import pathlib
 import re
+import signal
 import time
+from datetime import datetime
 
 from commands import USER, CommandTest, run
 from harness import main, until
@@ -30,6 +33,26 @@ class OneMachine(CommandTest):
         self.assertNotIn("\x1b", text)
         for subject in "REQUEST", "request-app", str(incident["id"]):
             self.assertEqual(self.json("why", subject)["incident"], incident)
+
+    def test_the_downtime_includes_a_time_without_the_service(self):
+        """The last failure is the first poll's to find, after a probe that found all well."""
+        for how, is_away in (signal.SIGKILL, True), (signal.SIGTERM, True), (signal.SIGTERM, False):
+            app = self.scripted(f"{how.name}-{is_away}",
+                                'case $1 in Online) touch "$0.up";; LooksAlive | IsAlive) test -e "$0.up" && touch "$0.seen";; esac')
+            name = self.resources[-1]
+            self.do(f"resource set {name} LooksAlivePollInterval=500", f"resource online {name} --wait")
+            self.service.end(how)
+            if not is_away:
+                pathlib.Path(f"{app}.seen").unlink(missing_ok=True)
+                self.service.start()
+                until(lambda: os.path.exists(f"{app}.seen"))
+            os.unlink(f"{app}.up")
+            died = time.time()
+            if is_away:
+                self.service.start()
+            incident, = until(lambda: [i for i in self.json("history", self.group)["incidents"] if i["ended"] and name in i["summary"]])
+            ended = datetime.fromisoformat(incident["ended"].replace("Z", "+00:00")).timestamp()
+            self.assertLessEqual(ended - incident["max_downtime_ms"] / 1000, died, incident)
 
     def test_quoted_time_is_unchanged(self):
         words, app = "certificate expired 2026-12-01 10:00:00 UTC", self.group + "-app"
