@@ -303,6 +303,17 @@ static char *advise_on_replica(const struct group *g)
                   "sure that a primary really runs, or that this instance has all data.");
 }
 
+/* A cleanup covers only one replica of a bundle. */
+static bool has_other_failed_instance(const struct resource *r)
+{
+    for (size_t k = 0; r->is_instance && k < r->group->resources.count; k++) {
+        const struct resource *other = r->group->resources.items[k];
+        if (other != r && other->o.state == RESOURCE_FAILED)
+            return true;
+    }
+    return false;
+}
+
 /* Returns the advice that came with the cause, or NULL if the state of the group's former node has
  * made it obsolete. For example, a cleanup has no effect on a node that is down. */
 static const char *find_current_advice(const struct model *m, const struct incident *i)
@@ -325,6 +336,10 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
         return strdup("");
     if (is_given_up && (r->is_promotable || (r->is_instance && i->note.promoted_from)))
         return advise_on_replica(r->group);
+    if (is_given_up && r->want_online && has_other_failed_instance(r))
+        return text_format(
+            "When the reason is gone, 'clusport group online %s' lets all its instances try again.",
+            shell_escaped_name(r->group->o.name));
     if (find_current_advice(m, i))
         return strdup(i->advice);
     if (r->has_remedy)

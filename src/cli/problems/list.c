@@ -72,7 +72,9 @@ bool problem_set_cause(struct problem *p, const char *kind, const char *cause)
 void problem_add_line(const struct problem *p, struct problem_lines *lines, const char *text)
 {
     assert(p->cause);
-    if (!*text || lines->count == MAX_LINES || strstr(p->cause, text))
+    const size_t limit =
+        lines == &p->advice && p->root.type == ROOT_GROUP ? MAX_GROUP_ADVICE : MAX_LINES;
+    if (!*text || lines->count >= limit || strstr(p->cause, text))
         return;
     for (size_t i = 0; i < lines->count; i++) {
         if (is_same_string(lines->items[i], text))

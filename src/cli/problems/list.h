@@ -49,10 +49,11 @@ struct rated_condition {
 };
 
 #define MAX_LINES 4
+#define MAX_GROUP_ADVICE 128 /* each replica may need a command for each node */
 #define REPAIR_BEFORE_CLEANUP "Repair the cause of the failure before the cleanup."
 
 struct problem_lines {
-    const char *items[MAX_LINES];
+    const char *items[MAX_GROUP_ADVICE];
     size_t count;
 };
 
@@ -91,7 +92,7 @@ struct problem *problem_raise(struct problem_list *list, struct root root, unsig
 /* Returns false, and does nothing, if the problem has a cause already. */
 bool problem_set_cause(struct problem *p, const char *kind, const char *cause);
 /* Appends `text` to `lines`, unless it is empty, is already in `lines`, or is part of the problem's
- * cause. Lines beyond MAX_LINES are dropped. */
+ * cause. Lines beyond the limit are dropped. */
 void problem_add_line(const struct problem *p, struct problem_lines *lines, const char *text);
 /* Sets p->since to the earlier of itself and `time`, or to `time` if p->since is empty. `time` is a
  * timestamp from the library's JSON; "" is ignored. */

@@ -76,7 +76,8 @@ static void add_barred_note(const struct risk_view *view, const char *id, const 
     bool may_promote = false;
     NEEDS_FOREACH (need, needs) {
         /* A probe finds nothing installed on a node that is not meant to run the resource. */
-        if (!need->is_order && obstacle_excludes_node(view->state, view->cib, need, n))
+        if (!need->is_order && !n->internal &&
+            obstacle_excludes_node(view->state, view->cib, need, n))
             return;
         /* The resource may be all that keeps a replica with old data from being promoted. */
         may_promote |= need->needed_by && need->is_promoted;
@@ -107,8 +108,9 @@ void barred_add_notes(const struct risk_view *view, json_t *notes)
 {
     const struct cluster_state *s = view->state;
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
-        /* Pacemaker forgets the failures of a node that rejoins. */
-        if (!n->online || n->internal)
+        /* Pacemaker forgets the failures of a node that rejoins. The node inside a bundle's
+         * container has the name of its replica, and the failures of the resource there. */
+        if (!n->online)
             continue;
         CIB_FOREACH (h, cib_first(cib_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
             const char *name = cib_attribute(h, "id");
