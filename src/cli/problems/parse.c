@@ -23,6 +23,7 @@ static const char *const health_words[] = {
 
 static const char *const obstacle_words[] = {
     [OBSTACLE_DOWN] = "down",
+    [OBSTACLE_LOST_TOO] = "lost-too",
     [OBSTACLE_STANDBY] = "standby",
     [OBSTACLE_HEALTH] = "health",
     [OBSTACLE_MAINTENANCE] = "maintenance",

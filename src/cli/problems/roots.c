@@ -62,7 +62,8 @@ static bool is_node_to_blame(const struct cluster_view *v, const struct view_gro
         if (reason_closes_node(reason))
             continue;
         /* These follow from other reasons. */
-        if (reason->kind == OBSTACLE_DEPENDENCY || reason->kind == OBSTACLE_REPLICA_MAJORITY)
+        if (reason->kind == OBSTACLE_DEPENDENCY || reason->kind == OBSTACLE_REPLICA_MAJORITY ||
+            reason->kind == OBSTACLE_LOST_TOO)
             continue;
         /* Limits on other nodes are the cluster's design. */
         const bool is_limit =

@@ -55,6 +55,7 @@ enum view_health { HEALTH_UNKNOWN, HEALTH_WHOLE, HEALTH_DEGRADED, HEALTH_DOWN, H
 enum view_obstacle {
     OBSTACLE_OTHER,
     OBSTACLE_DOWN,
+    OBSTACLE_LOST_TOO, /* the node runs, and would go with the assumed loss */
     OBSTACLE_STANDBY,
     OBSTACLE_HEALTH,
     OBSTACLE_MAINTENANCE,

@@ -76,6 +76,7 @@ bool risk_is_costly(const struct cluster_state *s)
 static struct risk_view begin_simulation(const struct assessment *a, const xmlNode *cib)
 {
     struct risk_view view = a->view;
+    view.real = &a->view;
     view.state = NULL;
     view.cib = xmlDocGetRootElement(cib_copy_document(cib));
     if (!view.cib)
@@ -603,8 +604,11 @@ static json_t *build_assessment(const struct assessment *a, json_t *entries)
 json_t *risk_assess(const struct risk_question *q)
 {
     const struct cluster_state *s = q->snapshot->state;
-    const struct risk_view view = {s, q->snapshot->tree, q->memory, q->editor,
-                                   q->votes && q->votes->is_two_node};
+    const struct risk_view view = {.state = s,
+                                   .cib = q->snapshot->tree,
+                                   .memory = q->memory,
+                                   .editor = q->editor,
+                                   .is_two_node = q->votes && q->votes->is_two_node};
     g_autoptr(GArray) groups = risk_groups_find(&view);
     g_autofree struct forecast_entry *worst = g_new0(struct forecast_entry, groups->len + 1);
     json_auto_t *entries = json_must(json_array()), *warnings = json_must(json_array());

@@ -51,16 +51,20 @@ static bool explain_majority(const struct risk_loss *loss, const struct cib_reso
     return true;
 }
 
-static void explain_promotion(const struct risk_view *after, const struct cib_resource *r,
+static void explain_promotion(const struct risk_loss *loss, const struct cib_resource *r,
                               const struct cib_node *n, json_t *reasons)
 {
+    const struct risk_view *after = loss->after;
     g_autofree char *attribute = g_strconcat("master-", r->id, NULL);
-    if (has_instance_on(after->state, r, n) && !cib_is(r->xml->parent, "bundle") &&
-        cib_number(cib_node_attribute(n, attribute), -1) < 0)
-        reason_add(
-            reasons, (struct risk_reason){.kind = "promotion", .node = n, .group = r->in},
-            "the agent of %s does not offer this instance for promotion (%s); its data may be old",
-            r->id, attribute);
+    if (!has_instance_on(after->state, r, n) || cib_is(r->xml->parent, "bundle") ||
+        cib_number(cib_node_attribute(n, attribute), -1) >= 0)
+        return;
+    const bool is_assumed =
+        reason_assumes_attribute(after, n, attribute) ||
+        (loss->node && !standby_find_instance(loss->before->state, r->id, n->name));
+    reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n, .group = r->in},
+               "the agent of %s %s not offer this instance for promotion (%s); its data may be old",
+               r->id, is_assumed ? "would" : "does", attribute);
 }
 
 static bool is_state_of_node(enum obstacle_kind kind)
@@ -113,7 +117,7 @@ static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
         if (is_ruled_out || json_array_size(reasons) > known)
             return;
         if (need->is_promoted && !explain_majority(loss, r, n, reasons))
-            explain_promotion(after, r, n, reasons);
+            explain_promotion(loss, r, n, reasons);
         if (has_instance_on(after->state, r, n) || (r->role != CIB_STOPPED && need->needed_by))
             continue;
         const struct obstacle o = obstacle_of_need_among_others(after->state, after->cib, need, n);
@@ -298,6 +302,23 @@ static void add_withdrawn_ticket(json_t *reasons, const struct risk_view *view,
     }
 }
 
+/* The resource's own note is in the present tense, so the reason says if it needs the loss. */
+static void add_note_of_resource(const struct risk_loss *loss, const struct cib_resource *r,
+                                 json_t *reasons)
+{
+    const struct cluster_state *s = loss->before->state;
+    _cleanup_free_ char *text = obstacle_explain(loss->after->state, loss->after->cib, r);
+    _cleanup_free_ char *now = NULL;
+    if (!text)
+        return;
+    for (size_t i = 0; loss->node && !now && i < s->resource_count; i++)
+        if (strcmp(s->resources[i].id, r->id) == 0)
+            now = obstacle_explain(s, loss->before->cib, &s->resources[i]);
+    reason_add(reasons, (struct risk_reason){.kind = "other"}, "%s%s: %s",
+               obstacle_resource_name(r),
+               loss->node && g_strcmp0(text, now) != 0 ? ", after the loss" : "", text);
+}
+
 void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
                          json_t *reasons)
 {
@@ -339,12 +360,7 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
         reason_add(reasons, (struct risk_reason){.kind = "down"}, "there is no other node");
     NEEDS_FOREACH (need, needs) {
         /* A need for a clone has no role, even while the clone runs. */
-        const bool is_open =
-            json_array_size(reasons) == 0 && !has_instance_on(s, &need->resource, NULL);
-        _cleanup_free_ char *text =
-            is_open ? obstacle_explain(s, after->cib, &need->resource) : NULL;
-        if (text)
-            reason_add(reasons, (struct risk_reason){.kind = "other"}, "%s: %s",
-                       obstacle_resource_name(&need->resource), text);
+        if (json_array_size(reasons) == 0 && !has_instance_on(s, &need->resource, NULL))
+            add_note_of_resource(loss, &need->resource, reasons);
     }
 }

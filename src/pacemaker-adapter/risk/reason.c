@@ -10,6 +10,7 @@
 #include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 #define PAUSE_PREFIX "clusapi-paused-"
 
@@ -38,6 +39,29 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
             return;
     if (json_array_append(reasons, added) < 0)
         abort();
+}
+
+/* ---- what is, and what would be ---- */
+
+static const struct cib_node *find_real_node(const struct risk_view *view, const struct cib_node *n)
+{
+    const struct cluster_state *s = view->real ? view->real->state : NULL;
+    for (size_t i = 0; s && i < s->node_count; i++)
+        if (g_str_equal(s->nodes[i].name, n->name))
+            return &s->nodes[i];
+    return n;
+}
+
+bool reason_assumes_attribute(const struct risk_view *view, const struct cib_node *n,
+                              const char *name)
+{
+    return g_strcmp0(cib_node_attribute(n, name),
+                     cib_node_attribute(find_real_node(view, n), name)) != 0;
+}
+
+static const char *form_of_be(bool is_assumed)
+{
+    return is_assumed ? "would be" : "is";
 }
 
 /* ---- commands ---- */
@@ -132,21 +156,30 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
         add_replica_caution(reasons, r, n);
 }
 
-/* Adds what a rule reads, because that is what needs repair. */
-static void describe_rule_inputs(const xmlNode *rule, const struct cib_node *n, GString *text)
+/* Adds what a rule reads, because that is what needs repair. Returns whether some of it is only
+ * assumed. */
+static bool describe_rule_inputs(const struct risk_view *view, const xmlNode *rule,
+                                 const struct cib_node *n, GString *text)
 {
+    bool has_assumed = false;
     CIB_FOREACH (part, rule, NULL) {
         const char *attribute =
             cib_is(part, "expression") ? cib_attribute(part, "attribute") : NULL;
         const char *end = cib_is(part, "date_expression") ? cib_attribute(part, "end") : NULL;
         const char *value = cib_node_attribute(n, attribute);
+        const bool is_assumed = attribute && reason_assumes_attribute(view, n, attribute);
+        has_assumed |= is_assumed;
         if (cib_is(part, "rule"))
-            describe_rule_inputs(part, n, text);
+            has_assumed |= describe_rule_inputs(view, part, n, text);
         else if (attribute && *attribute != '#')
-            g_string_append_printf(text, "; %s is %s", attribute, value ? value : "not set");
+            g_string_append_printf(text, "; %s %s %s", attribute, form_of_be(is_assumed),
+                                   value        ? value
+                                   : is_assumed ? "unset"
+                                                : "not set");
         else if (end && !cib_attribute(part, "start") && !cib_has(rule, "boolean-op", "or"))
             g_string_append_printf(text, "; until %s", end);
     }
+    return has_assumed;
 }
 
 static void add_ban(json_t *reasons, const struct risk_view *view, const struct cib_resource *r,
@@ -163,8 +196,12 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
                *user = json_text_field(json_object_get(origin, "author"), "user");
     g_autofree char *remedy = command_to_delete(view, id);
     struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy, .group = r->in};
+    if (view->real && !find_location(view->real, id)) { /* it stands for a lost remote node */
+        reason_add(reasons, reason, "the connection to %s would fail", name);
+        return;
+    }
     g_autoptr(GString) remarks = g_string_new(NULL);
-    describe_rule_inputs(ban, n, remarks);
+    const bool is_assumed = describe_rule_inputs(view, ban, n, remarks);
     if (cib_attribute(ban, "rsc-pattern") || cib_first(ban, "resource_set"))
         g_string_append(remarks, "; it may ban other resources too");
     const char *repair = obstacle_advise_safeguard(id);
@@ -173,7 +210,8 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
     if (remarks->len > 0)
         g_string_append_c(g_string_overwrite(remarks, 0, " ("), ')');
     if (cib_first(ban, "rule") && !remedy) {
-        reason_add(reasons, reason, "%s is banned by the rule of %s%s", name, id, remarks->str);
+        reason_add(reasons, reason, "%s %s banned by the rule of %s%s", name,
+                   form_of_be(is_assumed), id, remarks->str);
         return;
     }
     reason.time = json_integer_value(json_object_get(origin, "time"));
@@ -236,11 +274,28 @@ static void add_advice(json_t *reasons, struct risk_reason reason, const char *s
         reason_add(reasons, reason, "%s", text);
 }
 
-static void add_bad_health(json_t *reasons, const struct cib_node *n, const char *attribute)
+/* A guest is lost with its host, and a remote node with its connection. */
+static void add_absence(json_t *reasons, const struct risk_view *view, const struct cib_node *n)
 {
+    const struct cib_node *real = find_real_node(view, n);
+    const bool is_down =
+        real != n && real->connecting ? simulated_cib_is_node_down(real) : !real->online;
+    if (is_down || real->stopping)
+        reason_add(reasons, (struct risk_reason){.kind = "down", .node = n}, "the node is %s",
+                   is_down ? "down" : "shutting down");
+    else
+        reason_add(reasons, (struct risk_reason){.kind = "lost-too", .node = n},
+                   "the node would be lost too");
+}
+
+static void add_bad_health(json_t *reasons, const struct risk_view *view, const struct cib_node *n,
+                           const char *attribute)
+{
+    const char *is = form_of_be(reason_assumes_attribute(view, n, attribute));
     const char *value = cib_node_attribute(n, attribute);
     reason_add(reasons, (struct risk_reason){.kind = "health", .node = n},
-               "the node is in bad health (%s is %s)", attribute, value ? value : "negative");
+               "the node %s in bad health (%s %s %s)", is, attribute, is,
+               value ? value : "negative");
 }
 
 /* A limit to certain nodes has no remedy: the others may lack a disk, a cable or a licence. */
@@ -257,8 +312,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         break;
     case OBSTACLE_DOWN:
     case OBSTACLE_STOPPING:
-        reason.kind = "down";
-        reason_add(reasons, reason, "the node is %s", n->online ? "shutting down" : "down");
+        add_absence(reasons, view, n);
         break;
     case OBSTACLE_PAUSED:
         add_pause(reasons, view, n);
@@ -268,7 +322,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         add_advice(reasons, reason, n->name, obstacle_advise_node(view->state, view->cib, n));
         break;
     case OBSTACLE_HEALTH:
-        add_bad_health(reasons, n, o->subject);
+        add_bad_health(reasons, view, n, o->subject);
         break;
     case OBSTACLE_CONSTRAINT:
         reason.group = r->in;
@@ -303,7 +357,8 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         break;
     case OBSTACLE_CAPACITY:
         reason.kind = "capacity";
-        reason_add(reasons, reason, "too little %s is left for %s", o->subject, name);
+        reason_add(reasons, reason, "too little %s %s left for %s", o->subject,
+                   form_of_be(view->real), name);
         break;
     }
 }

@@ -10,13 +10,15 @@
 /* The program with which the administrator edits constraints. */
 enum risk_editor { RISK_EDITOR_CIBADMIN, RISK_EDITOR_PCS, RISK_EDITOR_CRM };
 
-/* A cluster about which reasons speak: the real one, or a copy. */
+/* A cluster about which reasons speak: the real one, or a copy. What holds only in a copy is
+ * worded with "would". */
 struct risk_view {
     const struct cluster_state *state;
     const xmlNode *cib;
     const json_t *memory; /* see patches.h; may be NULL */
     enum risk_editor editor;
-    bool is_two_node; /* Corosync gives each of two nodes quorum on its own */
+    bool is_two_node;             /* Corosync gives each of two nodes quorum on its own */
+    const struct risk_view *real; /* the origin of a copy, or NULL */
 };
 
 /* Only `kind` is required. */
@@ -33,6 +35,10 @@ struct risk_reason {
 
 /* Appends a reason to an array, unless it is there. */
 void reason_add(json_t *reasons, struct risk_reason reason, const char *format, ...) _printf_(3, 4);
+
+/* Returns whether a node's attribute has another value in the copy than in the real cluster. */
+bool reason_assumes_attribute(const struct risk_view *view, const struct cib_node *n,
+                              const char *name);
 
 /* Appends the reason for an obstacle that keeps a resource away from a node. */
 void reason_add_obstacle(json_t *reasons, const struct risk_view *view,

@@ -97,10 +97,11 @@ static void ban_remote_connection(xmlDoc *copy, const struct cib_node *n)
 }
 
 /* A node whose connection only moves to another member keeps its resources meanwhile. */
-static bool is_remote_node_down(const struct cluster_state *s, const struct cib_node *n)
+bool simulated_cib_is_node_down(const struct cib_node *n)
 {
+    const struct cluster_state *s = n->in;
     if (n->kind != CIB_NODE_REMOTE || (n->online && !n->connecting))
-        return false;
+        return !n->online;
     for (size_t i = 0; i < s->resource_count; i++)
         if (s->resources[i].owner == n)
             return n->unclean;
@@ -110,7 +111,7 @@ static bool is_remote_node_down(const struct cluster_state *s, const struct cib_
 void simulated_cib_keep_remotes_down(xmlDoc *copy, const struct cluster_state *s)
 {
     for (size_t i = 0; i < s->node_count; i++)
-        if (is_remote_node_down(s, &s->nodes[i]))
+        if (s->nodes[i].kind == CIB_NODE_REMOTE && simulated_cib_is_node_down(&s->nodes[i]))
             ban_remote_connection(copy, &s->nodes[i]);
 }
 

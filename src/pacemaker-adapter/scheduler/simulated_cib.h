@@ -12,6 +12,9 @@
  * that found a resource other than a clone instance stopped. */
 xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s);
 
+/* Returns whether a node is down. A remote node is, until an attempt to connect has succeeded. */
+bool simulated_cib_is_node_down(const struct cib_node *n);
+
 /* Bans the connections to the remote nodes that are down in `s`, because the scheduler assumes
  * that each attempt to connect succeeds. simulated_cib_create() includes this. */
 void simulated_cib_keep_remotes_down(xmlDoc *copy, const struct cluster_state *s);

@@ -221,6 +221,23 @@ static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **sta
     assert_advice_lacks(NO_QUORUM CLEANUP, "cleanup db");
 }
 
+static void test_advice_covers_each_replica(_unused_ void **state)
+{
+#define CURED_BY(remedy) "{'kind':'failures','remedy':'" remedy "'}"
+    expect_field("'groups':[" STUCK("db", CURED_BY("a1") "," CURED_BY("a2") "," CURED_BY(
+                                              "b1") "," CURED_BY("b2")) "]",
+                 "advice", "Repair the cause of the failure before the cleanup.\na1\na2\nb1\nb2");
+}
+
+static void test_a_node_that_would_be_lost_too_is_no_problem(_unused_ void **state)
+{
+    expect_problems(NODES("Up", "Up") AT_RISK(REASON("lost-too", "n2")),
+                    "group:db warning/warning (risk) db");
+    expect_problems(NODES("Up", "Paused")
+                        AT_RISK(REASON("lost-too", "n2") "," REASON("standby", "n3")),
+                    "node:n3 warning/warning (risk) db");
+}
+
 static void test_a_lone_node_without_pacemaker_is_a_warning(_unused_ void **state)
 {
 #define LONE "'nodes':[{'name':'n1','state':'Down'}],'outages':[{'node':'n1'}]"
@@ -528,6 +545,8 @@ int main(void)
         cmocka_unit_test(test_maintenance_ends_no_outage),
         cmocka_unit_test(test_a_lone_node_without_pacemaker_is_a_warning),
         cmocka_unit_test(test_advice_omits_what_would_fence_or_be_refused),
+        cmocka_unit_test(test_advice_covers_each_replica),
+        cmocka_unit_test(test_a_node_that_would_be_lost_too_is_no_problem),
         cmocka_unit_test(test_a_stop_by_hand_is_a_warning),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),

@@ -373,6 +373,30 @@ class Risks(unittest.TestCase):
         self.assertEqual((stuck["node"], stuck["would_run_on"]), ("node1", None))
         self.assertIn("node2 | vm was banned by the constraint v2", reasons(stuck))
 
+    def test_what_only_the_loss_brings_is_not_told_as_present(self) -> None:
+        def find_reasons(sketch: str) -> list[tuple[str, str, str]]:
+            return [(each["kind"], each["node"], each["text"]) for each in forecast(sketch)["app"]["reasons"]]
+        pinned = GUEST + "constraints(location(v2 vm node2)) $fencing "
+        ping = "transient(guest ping=1) constraints(ruled(gw app expression(e attribute=ping operation=not_defined))) "
+        spare = (APP + "resources($far) node(far remote_node=true) far@1(runs agent=ocf:pacemaker:remote) $fencing "
+                 "constraints(location(no2 app node2) location(no3 app node3) location(f2 far node2) location(f3 far node3))")
+        full = (APP + TWO + "options(placement-strategy=utilization) "
+                """append("primitive[@id='app']" utilization(u cpu=1)) append("nodes/node[@id='1']" utilization(n cpu=1))""")
+        for sketch, expected in (
+                (pinned, ("lost-too", "guest", "the node would be lost too")),
+                (spare, ("lost-too", "far", "the node would be lost too")),
+                (pinned + ping, ("constraint", "guest", "app would be banned by the rule of gw (ping would be unset)")),
+                (APP + TWO + """top(dc-uuid=1) constraints(ruled(dc app expression(e attribute="#is_dc" operation=eq value=true)))"""
+                 " app@1() app@2(runs) top(dc-uuid=2)", ("constraint", "node1", "app would be banned by the rule of dc")),
+                (FAR + "constraints(rsc_order(o first=far then=app))", ("constraint", "node2", "the connection to far would fail")),
+                (full, ("capacity", "node2", "too little cpu would be left for app"))):
+            with self.subTest(sketch):
+                found = find_reasons(sketch)
+                self.assertIn(expected, found)
+                self.assertNotRegex(str(found), "down|simulated")
+        alone = PROMOTED.replace("promotable=true", "promotable=true clone-max=1") + "app@2,3() constraints(location(no3 all node3))"
+        self.assertIn("node2 | the agent of app would not offer this instance", reasons(forecast(alone)["all"])[0])
+
     def test_a_remote_node_that_is_down_takes_nothing(self):
         """The scheduler assumes that the next attempt to connect succeeds."""
         spare = APP + "resources($far) node(far remote_node=true) $fencing "
@@ -409,6 +433,18 @@ class Risks(unittest.TestCase):
                      "crm_resource --cleanup --resource box-podman-0 --node node2",
                      "node3 | box was banned by the constraint no3")
                     for bundle in (BUNDLE, plain)], name="box")
+
+    def test_each_replica_that_has_failed_inside_has_its_command(self) -> None:
+        sketch = ("resources(bundle(box podman(image=i replicas=2 %s) network(control-port=3121) app)) "
+                  "options(symmetric-cluster=false) constraints(location(a box node1 score=1) location(b box node2 score=1)) ")
+        for i in 0, 1:
+            sketch += (f"node(box-{i} remote_node=true) box-podman-{i}@{i + 1}(runs agent=ocf:heartbeat:podman) "
+                       f"box-{i}@{i + 1}(runs agent=ocf:pacemaker:remote) app@box-{i}(start=1 stop=0) "
+                       f"transient(box-{i} fail-count-app#start_0=INFINITY) ")
+        cleanups = [f"crm_resource --cleanup --resource app --node box-{i}" for i in (0, 1)]
+        for more, remedies in ("", cleanups), ("promoted-max=1", [None, None]):
+            with self.subTest(more):
+                self.assertEqual([each["remedy"] for each in assess(sketch % more)["notes"]], remedies)
 
     def test_promotion(self):
         self.check([(PROMOTED + "transient(3 master-app=5)", "node3"),
