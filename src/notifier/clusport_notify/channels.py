@@ -16,11 +16,16 @@ NO_SENDMAIL = "there is no program sendmail; install a mail server, or a client 
 NO_APPRISE = "the Python library Apprise is not installed; its package is apprise or python3-apprise"
 # These services interpret markup although Apprise sends them plain text.
 CHATS = ("discord", "guilded", "mattermost", "rocket", "slack", "teams", "zulip", "google chat", "ryver", "gitter", "webex")
-PAGERS = ("pager duty", "opsgenie", "pagertree")  # each message opens an incident there
+SPLUNK = "splunk on-call"
+PAGERS = ("pager duty", "opsgenie", "pagertree", SPLUNK)  # each message opens an incident there
 PAGERDUTY_BYTES = 1024  # Apprise does not know this limit
 APPRISE_TYPES = {"critical": "failure", "warning": "warning", "ok": "success"}
 WEBHOOK_BYTES = 4000  # Slack splits a longer text, and Google Chat refuses it
-DISCORD_BYTES = 2000  # its webhook takes our body at an address that ends with /slack
+DISCORD_BYTES = 2000
+# The end of a webhook's path tells these receivers apart.
+DISCORD_PATH = r"/slack$"
+MATTERMOST_PATH = r"/hooks/[^/]+$"
+TEAMS_PATH = r"/triggers/manual/paths/invoke$"
 
 
 def fit(lines: List[str], most_bytes: int, render: Callable[[str], str]) -> str:
@@ -54,6 +59,12 @@ def parse_retry_after(value: str, now: float) -> float:
         return max(email.utils.mktime_tz(date) - now, 0) if date else 0
     except (ValueError, OverflowError, IndexError):
         return 0
+
+
+def judge_answer(error: str, status: int, headers: Any) -> Result:
+    """An overloaded receiver has not refused the message, so later ones wait for it."""
+    return Result(error, status not in (408, 429, 502, 503, 504),
+                  parse_retry_after(headers.get("Retry-After", ""), time.time()))
 
 
 def split_login(url: str) -> Tuple[str, Dict[str, str]]:
@@ -91,20 +102,42 @@ def request(name: str, url: str, body: Optional[bytes]) -> Result:
             reason = describe_reason(error.read(2000).decode(errors="replace"), url)
         except (OSError, http.client.HTTPException):
             reason = ""
-        return Result(f"{name} answered with status {error.code}{reason}", error.code not in (408, 429, 502, 503, 504),
-                      parse_retry_after(error.headers.get("Retry-After", ""), time.time()))
+        return judge_answer(f"{name} answered with status {error.code}{reason}", error.code,
+                            error.headers)
     except (OSError, ValueError, http.client.HTTPException) as error:
         cause = error.reason if isinstance(error, urllib.error.URLError) else error
         return Result(f"cannot reach {name}: {getattr(cause, 'strerror', None) or type(cause).__name__}")
     return Result()
 
 
+def without_tags(text: str) -> str:
+    return text.replace("<", "<" + ZERO_WIDTH)
+
+
+def with_entities(text: str) -> str:
+    return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")
+
+
+def make_card(lines: List[str]) -> Dict[str, Any]:
+    """Returns an Adaptive Card for Teams. Unlike a TextBlock, a TextRun knows no Markdown."""
+    blocks = [{"type": "RichTextBlock", "spacing": "None",
+               "inlines": [{"type": "TextRun", "text": line}]}
+              for line in fit(lines, WEBHOOK_BYTES, str).split("\n")]
+    return {"contentType": "application/vnd.microsoft.card.adaptive", "contentUrl": None,
+            "content": {"$schema": "http://adaptivecards.io/schemas/adaptive-card.json",
+                        "type": "AdaptiveCard", "version": "1.2", "body": blocks}}
+
+
 def send_to_webhook(url: str, lines: List[str]) -> Result:
-    def render(text: str) -> str:
-        """Slack reads <...> even in a block of code."""
-        return code_block(without_mentions(text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")))
-    text = fit(lines, DISCORD_BYTES if url.endswith("/slack") else WEBHOOK_BYTES, render)
-    return request("the webhook", url, json.dumps({"text": text}).encode())
+    path = re.split("[?#]", url)[0].rstrip("/")
+    # Both Slack and Mattermost read <...> even in a block of code, but only Slack decodes entities.
+    escape = without_tags if re.search(MATTERMOST_PATH, path) else with_entities
+    most_bytes = DISCORD_BYTES if re.search(DISCORD_PATH, path) else WEBHOOK_BYTES
+    body: Dict[str, Any] = {
+        "text": fit(lines, most_bytes, lambda text: code_block(without_mentions(escape(text))))}
+    if re.search(TEAMS_PATH, path):  # a workflow of the user's own may read the text instead
+        body.update(type="message", attachments=[make_card(lines)])
+    return request("the webhook", url, json.dumps(body).encode())
 
 
 def send_to_alertmanager(url: str, alerts: List[Dict[str, Any]]) -> Result:
@@ -143,26 +176,65 @@ def send_mail(recipient: str, everybody: List[str], lines: List[str], severity: 
     return Result(error, code in (os.EX_DATAERR, os.EX_NOUSER, os.EX_UNAVAILABLE, os.EX_NOPERM))
 
 
+class AppriseWitness:
+    """Apprise says only whether it has succeeded. This collects what tells an outage from a
+    refusal: its HTTP answers, and the exceptions that it handles while it logs."""
+
+    def __init__(self) -> None:
+        import importlib
+        import io
+        import logging
+
+        self.log = io.StringIO()
+        self.answers: List[Any] = []
+        self.is_unreachable = False
+        handler = logging.StreamHandler(self.log)
+        handler.addFilter(self.note_exception)
+        logging.basicConfig(handlers=[handler], level=logging.WARNING, format="%(message)s")
+        session = importlib.import_module("requests").Session
+        send = session.send
+
+        def send_and_note(*arguments: Any, **options: Any) -> Any:
+            answer = send(*arguments, **options)
+            self.answers.append(answer)
+            return answer
+        session.send = send_and_note
+
+    def note_exception(self, _: Any) -> bool:
+        error = sys.exc_info()[1]  # those of requests and smtplib are OSErrors too
+        codes = [code for code, _ in getattr(error, "recipients", {}).values()]
+        is_final = max([getattr(error, "smtp_code", 0), *codes]) >= 500
+        self.is_unreachable |= isinstance(error, OSError) and not is_final
+        return True
+
+    def judge(self, name: str, url: str) -> Result:
+        error = f"{name} has not accepted the message{describe_reason(self.log.getvalue(), url)}"
+        if self.is_unreachable or not self.answers:
+            return Result(error, not self.is_unreachable)
+        return judge_answer(error, self.answers[-1].status_code, self.answers[-1].headers)
+
+
 def send_with_apprise(url: str, lines: List[str], severity: str, title: str) -> Result:
     import importlib
-    import io
-    import logging
+    import uuid
 
     try:
         apprise = importlib.import_module("apprise")
     except ImportError:
         return Result(NO_APPRISE)
-    log = io.StringIO()
-    logging.basicConfig(stream=log, level=logging.WARNING, format="%(message)s")
+    witness = AppriseWitness()
     name, services = f"Apprise's service {url.partition(':')[0]}", apprise.Apprise()
     if not services.add(url):
         return Result(f"Apprise does not accept the URL that begins with {url.partition(':')[0]}://")
     service, kind = services[0], str(services[0].service_name).lower()
     if kind in PAGERS and severity in ("ok", "info"):
         return Result()
+    service.socket_read_timeout = max(service.socket_read_timeout, ANSWER_S)  # it would be 4 s
+    if kind == SPLUNK:  # an alarm with the id of an open incident would page nobody
+        service.entity_id += f"/{uuid.uuid4().hex[:12]}"
 
     def render(text: str) -> str:
-        text = without_mentions(text).replace("<", "<" + ZERO_WIDTH)
+        text = without_tags(without_mentions(text))
         return code_block(text) if service.notify_format == "markdown" or any(chat in kind for chat in CHATS) else text
     # Services interpret titles in many ways, so a title has no character of any markup. Without titles, the first line serves as one.
     title = " ".join(re.sub(r"[^\w.,:;-]|\b_+|_+\b", " ", title or lines[0]).split())
@@ -171,7 +243,7 @@ def send_with_apprise(url: str, lines: List[str], severity: str, title: str) -> 
     text = fit(lines, (PAGERDUTY_BYTES if kind == "pager duty" else service.body_maxlen) - len(f"# {title}\r\n".encode()), render)
     if services.notify(body=text, title=title, notify_type=APPRISE_TYPES.get(severity, "info"), body_format="text"):
         return Result()
-    return Result(f"{name} has not accepted the message{describe_reason(log.getvalue(), url)}", True)
+    return witness.judge(name, url)
 
 
 def deliver(attempt: Attempt) -> Result:

@@ -99,7 +99,7 @@ class Delivery(PacemakerTest):
         began, ended, last = self.webhook.await_messages(3)
         self.assertRegex(began, r"^```\nCluster prod: g0, g1, g2 are DOWN: node2 was lost\n")
         self.assertRegex(ended, r"g0, g1, g2 run on node3 again after up to [\d.]+ m?s: node2 was lost\n")
-        self.assertIn("last is DOWN: &lt;!channel&gt; @\u200ball ''' *b*", last)
+        self.assertIn("last is DOWN: <\u200b!channel> @\u200ball ''' *b*", last)
         self.assertEqual((last.count("`"), last.count("\nBcc")), (6, 0))
         self.assertIsNone(second.poll())
 

@@ -8,8 +8,10 @@ import grp
 import json
 import os
 import re
+import socketserver
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
 import urllib.parse
@@ -18,7 +20,7 @@ from alertmanager import Alertmanager, Receiver
 from files import read, write, write_script
 from harness import LIMIT, SOURCE, main, need, until
 from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
-from webhook import NOTIFY, Webhook, notify_environment
+from webhook import NOTIFY, RETRY_AFTER_S, Webhook, notify_environment
 
 SUBJECT = "Cluster prod: 200 groups are DOWN: node2 was lost"
 BIG = [SUBJECT, *(f"- <größe&{number}> is DOWN: @{'語' * 80}" for number in range(200)), "Details: clusport why 7"]
@@ -31,10 +33,25 @@ sys.path.insert(0, os.path.dirname(sys.argv[0]))
 runpy.run_path(sys.argv[0], run_name="__main__")"""
 
 
-def deliver(*attempt, program=(), folders=()):
+def try_to_deliver(*attempt, program=(), folders=()):
     output = subprocess.run([*program, NOTIFY, "webhook", "--attempt"], input=json.dumps(attempt), stdout=subprocess.PIPE, text=True,
                             check=True, timeout=LIMIT, env=notify_environment(os.environ, *folders)).stdout
-    assert not json.loads(output)[0], output
+    return json.loads(output)
+
+
+def deliver(*attempt, **options):
+    error, *_ = try_to_deliver(*attempt, **options)
+    assert not error, error
+
+
+class MailHandler(socketserver.StreamRequestHandler):
+    """Answers one command with the server's code."""
+
+    def handle(self):
+        self.wfile.write(b"220 ready\r\n")
+        for line in self.rfile:
+            code = self.server.code if line.lower().startswith(self.server.command) else 250
+            self.wfile.write(b"%d said\r\n" % code)
 
 
 def utc(ahead_s):
@@ -61,6 +78,44 @@ class Receivers(unittest.TestCase):
             self.assertEqual(payload["severity"], level)
         self.assertFalse(self.apprise("pagerduty://key@api", "ok") or self.apprise("opsgenie://key", "info"))
 
+    def test_each_alarm_is_an_incident_of_its_own_at_splunk(self):
+        need("apprise")
+        if subprocess.run(["/usr/bin/python3", "-Bc", "import apprise.plugins.splunk"],
+                          capture_output=True).returncode != 0:
+            self.skipTest("Splunk On-Call needs Apprise 1.9")
+        first, second = (json.loads(self.apprise("splunk://route@key/prod")) for _ in range(2))
+        self.assertEqual(first["message_type"], "CRITICAL")
+        self.assertRegex(first["entity_id"], "^prod/.")
+        self.assertNotEqual(first["entity_id"], second["entity_id"])
+        self.assertFalse(self.apprise("splunk://route@key/prod", "ok"))
+
+    def judge(self, channel, url):
+        """Returns whether a failed attempt counts as a refusal, and the time to wait."""
+        error, *verdict = try_to_deliver(channel, url, [], [SUBJECT], program=["/usr/bin/python3", "-B"])
+        self.assertTrue(error)
+        return verdict
+
+    def test_an_outage_is_no_refusal_which_later_messages_could_overtake(self):
+        need("apprise")
+        webhook = Webhook(self)
+        urls = {"webhook": webhook.url, "apprise": webhook.url.replace("http", "json", 1)}
+        for channel, url in urls.items():
+            self.assertEqual(self.judge(channel, url), [False, 0], channel)
+        webhook.start()
+        for webhook.status, verdict in (503, [False, 0]), (429, [False, RETRY_AFTER_S]), (400, [True, 0]):
+            for channel, url in urls.items():
+                self.assertEqual(self.judge(channel, url), verdict, (channel, webhook.status))
+
+    def test_a_busy_mail_server_behind_apprise_has_not_refused(self):
+        need("apprise")
+        server = self.enterContext(socketserver.TCPServer(("127.0.0.1", 0), MailHandler))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        url = f"mailto://127.0.0.1:{server.server_address[1]}?from=a@example.org&to=b@example.org"
+        for server.command, server.code, is_refusal in ((b"mail", 451, False), (b"mail", 552, True),
+                                                        (b"rcpt", 550, True)):
+            self.assertEqual(self.judge("apprise", url), [is_refusal, 0])
+
     def test_short_messages_and_chats(self):
         self.assert_fits(urllib.parse.parse_qs(self.apprise(f"twilio://AC{'a' * 32}:{'b' * 32}@15555550100/15555550101"))["Body"][0], 160)
         content = json.loads(self.apprise(f"discord://{'1' * 24}/{'t' * 64}"))["content"]
@@ -73,11 +128,30 @@ class Receivers(unittest.TestCase):
         self.assertEqual((body["title"], body["type"]), ("here all b my_db runs again", "success"))
 
     def test_webhooks(self):
-        for path, most in ("/hook", 4000), ("/api/webhooks/1/key/slack", 2000):
+        for path, most in (("/hook?to=/slack", 4000), ("/api/webhooks/1/key/slack", 2000),
+                           ("/api/webhooks/1/key/slack?thread_id=2", 2000)):
             deliver("webhook", self.receiver.url + path, [], BIG, "critical")
             body = json.loads(self.receiver.bodies.pop())
             self.assertEqual(list(body), ["text"])
             self.assert_fits(body["text"], most)
+
+    def test_slack_gets_entities_and_mattermost_none(self):
+        for path, text in (("/services/T/B/key", "&lt;!here&gt; a &amp;&amp; b"),
+                           ("/chat/hooks/key?a=b", "<\u200b!here> a && b")):
+            deliver("webhook", self.receiver.url + path, [], ["<!here> a && b"])
+            self.assertEqual(json.loads(self.receiver.bodies.pop()), {"text": f"```\n{text}\n```"})
+
+    def test_teams_gets_a_card(self):
+        path = "/powerautomate/automations/direct/workflows/1/triggers/manual/paths/invoke?sig=key"
+        deliver("webhook", self.receiver.url + path, [], BIG, "critical")
+        body = json.loads(self.receiver.bodies.pop())
+        self.assert_fits(body["text"], 4000)
+        card, = body["attachments"]
+        self.assertEqual((body["type"], card["contentType"], card["content"]["type"]),
+                         ("message", "application/vnd.microsoft.card.adaptive", "AdaptiveCard"))
+        lines = [run["text"] for block in card["content"]["body"] for run in block["inlines"]]
+        self.assertEqual(lines[:2], BIG[:2])
+        self.assert_fits("\n".join(lines), 4000)
 
     def test_a_message_does_not_wait_for_the_whole_notifier_to_load(self):
         attempt = ["webhook", self.receiver.url, [], BIG, "critical"]
