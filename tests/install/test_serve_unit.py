@@ -63,7 +63,8 @@ class ServeUnit(unittest.TestCase):
     def test_key_that_only_its_group_can_read(self) -> None:
         self.assertEqual(self.done(f"stat --format '%a %U %G' {KEYS}/server.key"),
                          "640 root clusport-keys\n")
-        self.assertIn("shop", [group["name"] for group in json.loads(self.get("/status"))["groups"]])
+        groups = json.loads(self.get("/status"))["groups"]
+        self.assertIn("shop", [group["name"] for group in groups])
         self.assertIn('group="shop"', self.get("/metrics"))
         self.assertIn("<html", self.get("/"))
         self.assertIn("401", self.machine.run(f"{CURL} {URL}/status").stdout)
