@@ -109,7 +109,7 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
      * the incident. */
     if (!incident_is_open(i) && (is_way_down(step.kind) ? past->restarted_in == t->transaction
                                                         : reveals_unseen_stop(t, o, r)))
-        i = begin_group_incident(t, r->group, node ? node->o.id : NULL);
+        i = begin_group_incident(t, r->group, tracker_find_origin(t, r, node ? node->o.id : NULL));
     if (!incident_is_open(i) || step.kind >= ARRAY_SIZE(words) || !words[step.kind])
         return;
     /* The operation can be the first sign of the downtime. A primary, for example, is still shown
