@@ -78,8 +78,8 @@ struct incident_note {
     int64_t updated_ns; /* wall clock time of the last update */
     struct spans spans;
     bool is_down, began_down;
-    /* The group is shown as down, but may be serving: Pacemaker has lost track of an instance, or
-     * is migrating the group live. */
+    /* It is unknown whether the group serves. With `is_down`, Pacemaker has lost track of an
+     * instance, or is migrating the group live. Without it, see outcome_fails_follower(). */
     bool may_serve;
     bool has_abandoned; /* the node of an outage has left without stopping an instance */
     /* The node's own record shows that it stopped running in the gap before the outage. */

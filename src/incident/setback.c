@@ -107,10 +107,12 @@ void setback_review(struct incidents *t, struct incident *i)
     const bool is_first = has_begun && !i->note.is_repeated;
     const bool takes_down =
         outcome_is_interrupted(t, i, g) || (is_first && steps_last(i, STEPS(DEMOTE), NULL));
+    const bool may_take_down = takes_down || (has_begun && outcome_fails_follower(t, g));
     if (has_begun || takes_down)
-        i->note.is_unnoticed = (takes_down || i->note.is_failure_ignored) && !has_seen_loss;
-    if (takes_down)
-        begin_downtime(t, i, sign_ms);
+        i->note.is_unnoticed = (may_take_down || i->note.is_failure_ignored) && !has_seen_loss;
+    if (may_take_down)
+        begin_downtime(t, i, i->note.may_serve ? MIN(sign_ms, i->until_ms) : sign_ms);
+    i->note.may_serve &= !takes_down;
     if (is_first) {
         i->note.began_down = takes_down;
         steps_begin_earlier(i, sign_ms);

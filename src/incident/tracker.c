@@ -221,12 +221,14 @@ void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest
 }
 
 /* Each report also checks whether an open incident has ended. Another tool can end one without any
- * change of state, by requesting that a group which is down stays offline. */
+ * change of state, by requesting that a group which is down stays offline. Likewise, a clone's
+ * doubt ends by a change of another group. */
 void incidents_set_report(struct incidents *t, int64_t number)
 {
     t->report = tracker_is_resuming(t) ? 0 : number;
     LATEST_FOREACH (i, t)
-        if (outcome_is_reached(t, i))
+        if (outcome_is_reached(t, i) ||
+            (incident_is_open(i) && i->note.may_serve && !i->note.is_down))
             tracker_touch(t, i);
 }
 

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/colocation.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 #include "base/json_text.h"
 #include "base/map.h"
 
-#define KEY_FORMAT "follows %s" /* the note is {"group": ID} */
+#define KEY_FORMAT "follows %s"             /* the note is {"group": ID} */
+#define FOLLOWERS_KEY_FORMAT "followers %s" /* the note is {"groups": [ID, ...]} */
 #define KEY_SIZE 128
 
 void colocation_record(struct model *m, const char *group_id, const char *followed_id)
@@ -42,4 +44,26 @@ const struct group *colocation_find_root(const struct model *m, const struct gro
         g = followed;
     }
     return g;
+}
+
+void colocation_record_followers(struct model *m, const char *clone_id, const json_t *ids)
+{
+    char key[KEY_SIZE];
+    snprintf(key, sizeof(key), FOLLOWERS_KEY_FORMAT, clone_id);
+    if (!ids) {
+        model_record_note(m, key, NULL);
+        return;
+    }
+    json_auto_t *note = json_pack("{s:O}", "groups", ids);
+    model_record_json_note(m, key, note);
+}
+
+json_t *colocation_read_followers(struct model *m, const struct group *clone)
+{
+    json_auto_t *note = NULL;
+    char key[KEY_SIZE];
+    snprintf(key, sizeof(key), FOLLOWERS_KEY_FORMAT, clone->o.id);
+    if (model_parse_note(m, key, &note) == -ENOMEM)
+        model_fail(m);
+    return json_incref(json_object_get(note, "groups"));
 }
