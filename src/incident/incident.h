@@ -130,10 +130,10 @@ void incidents_destroy(struct incidents *t); /* accepts NULL */
 void incidents_set_time(struct incidents *t, int64_t now_ms);
 /* These pass on the cluster's timing and a node's status from a report. Call them before applying
  * the rest of that report. `away_ago_ms` is the time since the node was last down or joining, and 0
- * if it still is. */
+ * if it still is. `failure` is a clause that says why a node which is down cannot return, or "". */
 void incidents_set_timing(struct incidents *t, const struct cluster_timing *timing);
-void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms,
-                         bool is_stopping);
+void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms, bool is_stopping,
+                         const char *failure);
 /* Notes that the previous engine saw no further change until this wall clock time. A gap then
  * begins a few seconds before that time. Call it before incidents_resume(). */
 void incidents_note_quiet_time(struct incidents *t, int64_t until_ns);

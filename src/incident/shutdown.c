@@ -14,13 +14,15 @@
 #define MAJORITY "the majority of the nodes"
 #define AFTER_KILL_MS 5000
 
-void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms, bool is_stopping)
+void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms, bool is_stopping,
+                         const char *failure)
 {
     struct known_node *k = tracker_node(t, id);
     if (!k)
         return;
     k->away_ago_ms = away_ago_ms;
     k->is_stopping = is_stopping;
+    tracker_set_string(t, &k->failure, failure);
 }
 
 /* ---- kills ---- */
@@ -108,6 +110,37 @@ void shutdowns_note_end_of_record(struct incidents *t)
         t->have_all_departed &= n->o.state == NODE_DOWN || shutdowns_is_departing(t, n->o.name);
 }
 
+/* A planned outage is no longer planned once the node has failed to return. The same holds for the
+ * groups that have been down since they left it. */
+static void take_failed_return(struct incidents *t, const struct node *n, const char *failure)
+{
+    struct incident *outage = tracker_latest(t, n->o.id);
+    if (!incident_is_open(outage) || !outage->is_planned)
+        return;
+    _cleanup_free_ char *summary =
+        tracker_require(t, text_format("%s was shut down, and now %s", n->o.name, failure));
+    outage->is_planned = false;
+    outage->local.is_row_outdated = true;
+    tracker_set_string(t, &outage->summary, summary);
+    tracker_touch(t, outage);
+    shutdowns_take_outage(t, outage);
+    LATEST_FOREACH (i, t) {
+        if (!incident_is_open(i) || !i->is_planned || !i->note.is_down || incident_needs_cause(i) ||
+            !is_same_text(i->from, n->o.name))
+            continue;
+        outcome_update(t, i);
+        tracker_touch(t, i);
+        if (!i->note.is_down)
+            continue;
+        setback_mark(t, i);
+        cause_take(t, i,
+                   &(struct cause_fact){.cause = CAUSE_STANDBY,
+                                        .summary = summary,
+                                        .key = outage->note.key,
+                                        .node_id = n->o.id});
+    }
+}
+
 void shutdowns_observe(struct incidents *t)
 {
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
@@ -116,6 +149,8 @@ void shutdowns_observe(struct incidents *t)
         if (!k)
             continue;
         k->may_have_left |= is_down || tracker_gap_ms(t) > 0;
+        if (k->failure && is_down)
+            take_failed_return(t, n, k->failure);
         if (k->is_stopping && !is_down)
             set_departing(t, &n->o, true);
         if (!(k->is_stopping || is_down) || t->clock.now_ms >= k->killed_ms + AFTER_KILL_MS)

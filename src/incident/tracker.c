@@ -347,6 +347,7 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
 static void free_known_node(void *node)
 {
     free(((struct known_node *)node)->killed);
+    free(((struct known_node *)node)->failure);
     free(node);
 }
 

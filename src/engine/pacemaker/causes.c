@@ -71,7 +71,8 @@ void causes_prepare_state(struct incidents *t, const json_t *report)
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *n = json_array_get(nodes, i);
         incidents_note_node(t, json_text_field(n, "id"), find_away_ago_ms(report, n),
-                            json_is_true(json_object_get(n, "stopping")));
+                            json_is_true(json_object_get(n, "stopping")),
+                            json_text_field(n, "failure"));
     }
 }
 

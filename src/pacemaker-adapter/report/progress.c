@@ -11,7 +11,9 @@ static bool has_failed_too_often(struct report_builder *b, const struct cib_reso
     const struct cib_node *owner = r->in && !r->is_instance ? r->in->owner : NULL;
     const json_t *failures = json_object_get(b->failures, r->id);
     bool any = false;
-    if (r->condition != CIB_OFFLINE || !r->wanted || json_object_size(failures) == 0)
+    const bool is_stopped =
+        r->condition == CIB_OFFLINE || (r->condition == CIB_FAILED && r->role == CIB_STOPPED);
+    if (!is_stopped || !r->wanted || json_object_size(failures) == 0)
         return false;
     for (size_t i = 0; i < b->state->node_count; i++) {
         const struct cib_node *n = &b->state->nodes[i];
@@ -32,6 +34,19 @@ bool report_counts_as_failed(struct report_builder *b, const struct cib_resource
             return true;
     }
     return shown.condition == CIB_FAILED || has_failed_too_often(b, &shown);
+}
+
+const struct cib_resource *report_find_failed_carrier(struct report_builder *b,
+                                                      const struct cib_node *n)
+{
+    const struct cluster_state *s = b->state;
+    for (size_t i = 0; n->kind != CIB_NODE_MEMBER && i < s->resource_count; i++) {
+        const struct cib_resource *r = &s->resources[i];
+        if ((strcmp(r->id, n->name) == 0 || g_strcmp0(r->id, n->container) == 0) &&
+            has_failed_too_often(b, r))
+            return r;
+    }
+    return NULL;
 }
 
 static enum progress find_progress(struct report_builder *b, const struct cib_resource *r);
