@@ -6,21 +6,31 @@ import fcntl
 import json
 import os
 import select
+import shutil
 import subprocess
 import tempfile
+import unittest
 
 from harness import LIMIT
+
+# The browser asks no other machine for anything, not even for a name.
+OFFLINE = ("--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run",
+           "--no-default-browser-check", "--disable-default-apps", "--disable-extensions", "--no-pings", "--no-proxy-server",
+           "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost")
 
 
 class Browser:
     """Chromium's own protocol: JSON texts that end with a zero byte, in at 3 and out at 4."""
 
     def __init__(self):
+        if not shutil.which("chromium"):
+            raise unittest.SkipTest("chromium is not installed; run tools/setup")
+        sandbox = ["--no-sandbox"] if os.geteuid() == 0 else []  # it refuses to sandbox root
         self.profile = tempfile.TemporaryDirectory(prefix="clusport-browser-", ignore_cleanup_errors=True)
         (its_in, ours_out), (ours_in, its_out) = os.pipe(), os.pipe()
         high = [fcntl.fcntl(fd, fcntl.F_DUPFD, 10) for fd in (its_in, its_out)]
         self.process = subprocess.Popen(
-            ["bash", "-c", f'exec chromium "$@" 3<&{high[0]} 4>&{high[1]}', "bash", "--headless=new", "--no-sandbox",
+            ["bash", "-c", f'exec chromium "$@" 3<&{high[0]} 4>&{high[1]}', "bash", "--headless=new", *sandbox, *OFFLINE,
              "--disable-gpu", "--hide-scrollbars", "--remote-debugging-pipe", f"--user-data-dir={self.profile.name}"],
             pass_fds=high, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         for fd in (its_in, its_out, *high):

@@ -177,6 +177,9 @@ class Page(unittest.TestCase):
                 ("???ooOOOOO", "Online", 0, {"changes": [{"time": 3, "old": None}, {"time": 5, "old": "Offline"}]}),
                 ("???OOddOOO", "Up", 0, {"changes": [{"time": t, "old": old} for t, old in ((1, None), (3, "Down"), (5, "Up"), (7, "Down"))]}),
                 ("???ddddddd", "Down", 0, {"changes": [{"time": 3, "old": None}]}),
+                ("OOOppOOOOO", "Up", 0, {"incidents": [incident(3, 4, "offline")],
+                                         "changes": [{"time": 3, "old": "Up"}, {"time": 5, "old": "Down"}]}),
+                ("OOpOOOOddd", "Down", 0, {"incidents": [stop], "changes": [{"time": 7, "old": "Up"}]}),
                 ("OOOggOOOOO", "Online", 0, {"gaps": [{"from": 3, "to": 5}]}),
                 ("??dOOOOOOO", "Online", 8, {"incidents": [incident(2, 3, "moved")]}),
                 ("??d?????oo", "Offline", 8, {"incidents": [incident(2, 3, "superseded")]}),
@@ -233,6 +236,64 @@ class Page(unittest.TestCase):
         self.gateway, _ = serve(self.url.split("/")[2])
         self.browser.wait_for("document.getElementById('connection').innerText === ''")
         self.browser.wait_for_text("event-list", "meanwhile")
+
+    def test_each_view_says_who_is_away(self):
+        done("group", "create", "web")
+        done("resource", "create", "server", "--group", "web", "--type", "Generic Application", "CommandLine=/nonexistent")
+        run("group", "online", "web")
+        self.browser.wait_for_text("problem-list", "next start at")
+        self.browser.click("#problem-list a")
+        self.browser.wait_for_text("incident-body", "so far")
+        self.service.process.send_signal(signal.SIGSTOP)
+        try:
+            self.browser.wait_for_text("incident-doubt", "The cluster service does not answer")
+            self.assertIn("The cluster service does not answer", self.browser.text("connection"))
+        finally:
+            self.service.process.send_signal(signal.SIGCONT)
+        self.browser.wait_for("$('incident-doubt').textContent === ''")
+        end(self.gateway)
+        self.browser.wait_for_text("incident-doubt", "No connection to clusport serve")
+
+    def test_a_frozen_server_is_not_taken_for_the_service(self):
+        self.browser.wait_for_text("summary", "No problems")
+        self.gateway.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.gateway.send_signal, signal.SIGCONT)
+        self.assertIn("No connection to clusport serve", self.browser.wait_for_text("connection", "✕"))
+        self.assertIn("State unknown", self.browser.text("summary"))
+
+    def test_the_focus_passes_to_a_worse_mark(self):
+        done("group", "create", "web")
+        done("resource", "create", "app", "--group", "web", "--type", "Generic Application", "CommandLine=sleep 600")
+        for verb in "online", "offline", "online":
+            done("group", verb, "web", "--wait")
+        self.browser.run("location.hash = 'range=month'; followAddress()")
+        self.browser.wait_for("(mark => mark && !mark.focus())(document.querySelector('#group-list .mark.planned'))")
+        done("resource", "fail", "app")
+        self.browser.wait_for("!document.querySelector('#group-list .mark.planned')")
+        self.assertTrue(self.browser.run("document.activeElement.matches('#group-list .mark')"))
+        done("group", "offline", "web", "--wait")
+
+    def test_from_no_group_to_the_incident_of_one(self):
+        self.browser.wait_for_text("timeline", "clusport group create")
+        for name in "Shop 1", "Shop 12", "İstanbul":
+            done("group", "create", name)
+            done("resource", "create", f"{name} app", "--group", name, "--type", "Generic Application", "CommandLine=sleep 600")
+            for verb in "online", "offline":
+                done("group", verb, name, "--wait")
+        self.browser.wait_for_text("incident-totals", "3 incidents")
+        self.assertNotIn("clusport group create", self.browser.text("timeline"))
+        for search, names in ("shop", ["Shop 12", "Shop 1"]), ("istanbul", ["İstanbul"]), ("shop 1", ["Shop 1"]):
+            self.browser.run(f"location.hash = new URLSearchParams({{search: '{search}'}}); followAddress()")
+            self.assertEqual(self.browser.run("[...$('incident-list').querySelectorAll('b')].map(e => e.innerText)"), names)
+        self.browser.run("$('incident-list').querySelector('a').focus()")
+        self.browser.press("Enter", 13)
+        self.browser.wait_for_text("incident-title", "Shop 1: offline")
+        self.browser.run("window.isBack = new Promise(done => addEventListener('popstate', () => done(true))); null")
+        self.browser.press("Escape", 27)
+        self.assertTrue(self.browser.run("Promise.race([isBack, new Promise(done => setTimeout(done, 20000))])"))
+        self.browser.wait_for("!$('incident').open && $('incident-list').contains(document.activeElement)")
+        self.browser.run("history.back()")
+        self.browser.wait_for("$('incident-list').innerText.includes('İstanbul') && !$('incident').open")
 
 
 class ClusterInBrowser(PacemakerTest):
@@ -294,6 +355,7 @@ class Cluster(ClusterInBrowser):
                          r"(?s)^✕ Critical\s+Since .*are DOWN: node2 was lost.*Affects: .*Open outage 1$")
         self.assertIn("1 problem · Quorum OK", self.browser.text("summary"))
         self.assertEqual(self.red_summary(), "✕ 1 problem")
+        self.browser.wait_for("document.querySelectorAll('#group-list .lane > .row > .state.bad').length === 2")
         self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
                   origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
         self.report_groups(names, "Online", "3")
@@ -319,6 +381,23 @@ class Cluster(ClusterInBrowser):
         for fragment, text in ("outage=1", "Affected groups"), ("incident=99", "no such incident"), ("outage=<b>", "no such outage"):
             self.browser.run(f"location.hash = '{fragment}'")
             self.browser.wait_for_text("incident-body", text)
+        self.browser.run("location.hash = 'outage=1'")
+        first = self.browser.wait_for("$('incident-body').querySelector('.facts')?.innerText")
+        self.browser.wait_for(f"$('incident-body').querySelector('.facts').innerText !== {json.dumps(first)}")  # its time runs on
+
+    def test_a_planned_stop_is_not_red(self):
+        self.start(groups=[group("web", owner="2")], resources=[resource("web-r", "web", node="2")])
+        self.open()
+        self.causes = dict.fromkeys(["2", guid("web")], {"cause": "request", "planned": True, "summary": "it was stopped", "key": "stop"})
+        self.report(groups=[group("web", "Pending", "2", wanted=False)],
+                    resources=[resource("web-r", "web", "OfflinePending", "2", wanted=False)])
+        self.browser.wait_for_text("incident-list", "ongoing")
+        self.assertEqual(self.browser.run("document.querySelectorAll('#incident-list .bad').length"), 0)
+        self.report(groups=[group("web", "Offline", "2", wanted=False)], resources=[resource("web-r", "web", "Offline", "2", wanted=False)])
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        self.browser.wait_for_text("incident-list", "node is down")
+        self.browser.wait_for_text("node-list", "○ Down")
+        self.assertEqual(self.browser.run("document.querySelectorAll('.lane .bad, .lane .is-down, #incident-list .bad').length"), 0)
 
     def test_problems_follow_the_health(self):
         def report_replica(state):
@@ -329,6 +408,7 @@ class Cluster(ClusterInBrowser):
         report_replica("Online")
         self.open()
         self.browser.wait_for_text("problem-list", "web is DOWN")
+        self.browser.wait_for("$('group-list').innerText.includes('✕ Offline') && document.querySelector('#group-list .is-down')")
         self.forecast(stopped_by_design=[group("web")["id"]])
         report_replica("Offline")
         self.assertNotIn("web", self.browser.wait_for_text("problem-list", "degraded"))
@@ -408,7 +488,8 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for_text("problem-list", "maintenance off")
         self.report(quorate=False)
         self.browser.wait_for_text("group-list", "Online?")
-        self.assertIn("quorum", self.browser.text("problem-list"))
+        self.browser.wait_for_text("connection", "no-quorum")
+        self.browser.wait_for_text("problem-list", "quorum")
         self.assertIn("No quorum", self.red_summary())
         self.browser.run(f"location.hash = 'range=hour'; now = () => Date.now() + {10 * MINUTE_MS}")
         self.wait_for_look("web", 5, "gap")

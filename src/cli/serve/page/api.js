@@ -3,6 +3,8 @@
 /* This file reads from `clusport serve`. A browser has six connections to a server for all of its tabs, so no request stays open
  * to wait for events: six tabs would leave none for the status. */
 
+const PATIENCE = 4 * SECOND; // for a short answer; the server waits up to 3 seconds for the service
+
 let clockOffset = 0;
 
 /* Returns the server's time, because the record has that one and the browser's clock may be wrong. */
@@ -24,15 +26,17 @@ function apiAddress(route, parameters) {
 
 const timeParameter = ms => new Date(ms).toISOString();
 
-async function request(route, parameters, signal) {
-    let response;
-    try {
-        // The status must not time out in the browser's queue, behind the long reads of tabs that load.
-        response = await fetch(apiAddress(route, parameters), {signal, priority: route === "status" ? "high" : "low"});
-    } catch (error) {
-        throw new Error(error.name === "TimeoutError" ? "The cluster service does not answer."
-            : "No connection to clusport serve.");
-    }
+/* Throws an error that says who is away. After a timeout that is the service, if the server answers what it knows itself. */
+async function blameSilence(signal) {
+    const isServerThere = signal.reason?.name === "TimeoutError" &&
+        await fetch(apiAddress("openapi.json", {}), {method: "HEAD", cache: "no-store", signal: AbortSignal.timeout(PATIENCE / 2)})
+            .then(response => response.ok, () => false);
+    throw new Error(isServerThere ? "The cluster service does not answer." : "No connection to clusport serve.");
+}
+
+/* What tells the present must not time out in the browser's queue, behind the long reads of tabs that load. */
+async function request(route, parameters, signal, priority) {
+    const response = await fetch(apiAddress(route, parameters), {signal, priority}).catch(() => blameSilence(signal));
     if (response.ok)
         return response;
     if (response.status === 401)
@@ -40,15 +44,16 @@ async function request(route, parameters, signal) {
     const refusal = await response.json().catch(() => null);
     if (!refusal?.error)
         throw new Error(`No connection to clusport serve (HTTP ${response.status}).`); // a proxy has answered
-    const message = response.status === 503 ? `The cluster service does not answer: ${refusal.error}.` : `${refusal.error}.`;
+    const message = `${refusal.error[0].toUpperCase()}${refusal.error.slice(1)}.`;
     throw Object.assign(new Error(message), {isGone: response.status === 410, next: refusal.next});
 }
 
 async function readJson(route, parameters = {}, timeout = MINUTE) {
-    const response = await request(route, parameters, AbortSignal.timeout(timeout));
+    const signal = AbortSignal.timeout(timeout);
+    const response = await request(route, parameters, signal, route === "status" ? "high" : "low");
     if (route === "status")
         learnClock(response);
-    return response.json();
+    return response.json().catch(() => blameSilence(signal));
 }
 
 /* Returns "incidents" and "gaps". `kind` is "incident", or "outage" for those of nodes. Times become numbers. */
@@ -72,11 +77,11 @@ function parseMessage(text) {
 
 /* Passes server-sent events to `take` until that returns true, which it must at "caught-up". Unlike EventSource it also passes
  * those that have only an id, which tell how far the stream has come. */
-async function readStream(parameters, signal, take) {
-    const response = await request("events", {...parameters, follow: 0}, signal);
+async function readStream(parameters, signal, take, priority = "low") {
+    const response = await request("events", {...parameters, follow: 0}, signal, priority);
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     for (let rest = "";;) {
-        const {value, done} = await reader.read();
+        const {value, done} = await reader.read().catch(() => blameSilence(signal));
         if (done)
             throw new Error("The stream of events has ended.");
         const texts = (rest + value).split("\n\n");

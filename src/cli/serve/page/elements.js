@@ -7,14 +7,18 @@ const $ = id => document.getElementById(id);
 /* ---- the view: #range=week&search=web&incident=17 ---- */
 
 const RANGES = new Map([["hour", HOUR], ["day", DAY], ["week", 7 * DAY], ["month", 30 * DAY]]);
-const view = {range: "day", isRangeChosen: false, words: []};
+const view = {range: "day", isRangeChosen: false, search: "", words: []};
 const addressParameters = () => new URLSearchParams(location.hash.slice(1));
+
+/* Removes case and accents, so that "istanbul" finds "İstanbul". */
+const folded = text => text.toUpperCase().normalize("NFKD").replace(/[\u0300-\u036f]/g, "");
 
 function readView() {
     const parameters = addressParameters();
     view.isRangeChosen = RANGES.has(parameters.get("range"));
     view.range = view.isRangeChosen ? parameters.get("range") : "day";
-    view.words = (parameters.get("search") ?? "").toLowerCase().split(/\s+/).filter(Boolean);
+    view.search = (parameters.get("search") ?? "").trim();
+    view.words = folded(view.search).split(/\s+/).filter(Boolean);
 }
 
 /* Returns the address of this view with some changes. It has no incident or outage unless the changes name one. */
@@ -31,7 +35,7 @@ function addressWith(changes) {
 
 /* Returns whether the strings have all words of the search. */
 function isWanted(...strings) {
-    const all = view.words.length ? strings.join("\n").toLowerCase() : "";
+    const all = view.words.length ? folded(strings.join("\n")) : "";
     return view.words.every(word => all.includes(word));
 }
 
@@ -43,8 +47,11 @@ const STATE_LOOKS = {
     off: ["○", "Offline"],
     busy: ["…"], // any other state
 };
+/* A state does not say whether it is meant. The service's problems do, by their effect on a group. */
+const LOOK_OF_EFFECT = {down: "bad", pending: "busy"};
 const lookOf = state => Object.keys(STATE_LOOKS).find(look => STATE_LOOKS[look].includes(state)) || "busy";
-const isBad = object => lookOf(object.state) === "bad";
+const lookOfObject = object => object.look ?? lookOf(object.state);
+const isBad = object => lookOfObject(object) === "bad";
 
 function element(tag, look, ...content) {
     const e = document.createElement(tag);
@@ -62,7 +69,16 @@ function withKey(key, e) {
     return e;
 }
 
-const findByKey = (parent, key) => parent.querySelector(`[data-key="${CSS.escape(key)}"]`);
+const placeOf = (e, list) => ({list, key: e.dataset.key, index: [...list.children].findIndex(child => child.contains(e))});
+
+/* If the element is gone, the focus passes to its row, or else to its list. */
+function restoreFocus({list, key, index}) {
+    const successor = list.querySelector(`[data-key="${CSS.escape(key)}"]`) ??
+        list.children[index]?.querySelector("[data-key]:not([tabindex='-1'])");
+    if (!successor)
+        list.tabIndex = -1;
+    (successor ?? list).focus({preventScroll: true});
+}
 
 function link(changes, look, ...content) {
     const a = withKey(JSON.stringify(changes), element("a", look, ...content));
@@ -70,8 +86,8 @@ function link(changes, look, ...content) {
     return a;
 }
 
-function stateOf(state, isOld = false) {
-    const look = isOld ? "busy" : lookOf(state), symbol = element("span", "", STATE_LOOKS[look][0] + " ");
+function stateOf(object, isOld = false) {
+    const {state} = object, look = isOld ? "busy" : lookOfObject(object), symbol = element("span", "", STATE_LOOKS[look][0] + " ");
     symbol.ariaHidden = "true";
     return element("span", "state " + look, symbol, isOld ? `${state}?` : state);
 }
@@ -95,7 +111,7 @@ const drawnFrom = new WeakMap();
 /* Fills an element with one child for each item. Unchanged children stay, so that the user's selection and focus survive. */
 function draw(id, items, toElement) {
     const parent = $(id), address = addressWith({});
-    const focusKey = parent.contains(document.activeElement) && document.activeElement.dataset.key;
+    const focusPlace = parent.contains(document.activeElement) && placeOf(document.activeElement, parent);
     const unused = new Map([...parent.children].map(child => [drawnFrom.get(child), child]));
     const children = items.map(item => {
         const source = address + JSON.stringify(item);
@@ -110,8 +126,8 @@ function draw(id, items, toElement) {
         if (parent.children[index] !== child)
             parent.insertBefore(child, parent.children[index] ?? null);
     });
-    if (focusKey && !parent.contains(document.activeElement))
-        findByKey(parent, focusKey)?.focus({preventScroll: true});
+    if (focusPlace && !parent.contains(document.activeElement))
+        restoreFocus(focusPlace);
 }
 
 const MORE = 50;

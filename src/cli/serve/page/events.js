@@ -10,7 +10,7 @@ function originOf(actor, isOneMachine) {
 function eventElement(e, isOneMachine) {
     const [object, change] = e.kind.split(".");
     const what = change !== "state" || typeof e.new !== "string" ? [change]
-        : typeof e.old === "string" ? [stateOf(e.old), " → ", stateOf(e.new)] : [stateOf(e.new)];
+        : typeof e.old === "string" ? [stateOf({state: e.old}), " → ", stateOf({state: e.new})] : [stateOf({state: e.new})];
     return element("li", "entry",
         timeOf(Date.parse(e.time), momentText),
         element("span", "", nameOf(e), " ", weak(object)),

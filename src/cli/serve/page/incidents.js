@@ -41,16 +41,26 @@ function incidentElement(i) {
     return element("li", "", incidentLink(i, "entry",
         element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
         element("b", "", nameOf(i)),
-        element("span", i.ended ? "" : isMigrating(i) ? "state busy" : "state bad", whatOf(i)),
+        element("span", i.ended ? "" : i.planned || isMigrating(i) ? "state busy" : "state bad", whatOf(i)),
         weak(i.ended && (maxDowntimeOf(i) > 0 || i.has_gap) && lengthOf(i)),
         element("span", "name", whyOf(i))));
 }
 
-function showIncidents({status, incidents, outages, record}, hasProblems) {
+/* The whole name of a group selects its incidents, as in `clusport history`. Any other search finds words. */
+function searchIncidents({status, incidents, outages}) {
+    const isSought = name => name.toUpperCase() === view.search.toUpperCase();
+    const group = status.groups.find(g => isSought(g.name));
+    const own = incidents.filter(i => i.group_id === group?.id || isSought(i.group));
+    if (group || own.length)
+        return own;
     const wantedGroups = new Set(status.resources.filter(r => isWanted(r.name)).map(r => r.group));
-    const wanted = [...incidents, ...outages]
-        .filter(i => wantedGroups.has(i.group) || isWanted(i.name, i.from, i.to, i.summary, i.cause, i.outcome, i.reason, i.by))
-        .sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
+    return [...incidents, ...outages]
+        .filter(i => wantedGroups.has(i.group) || isWanted(i.name, i.from, i.to, i.summary, i.cause, i.outcome, i.reason, i.by));
+}
+
+function showIncidents(cluster, hasProblems) {
+    const {record, gaps} = cluster;
+    const wanted = searchIncidents(cluster).sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
     const ofGroups = wanted.filter(i => i.kind === "incident"), outageCount = wanted.length - ofGroups.length;
     draw("incident-list", firstOf("incidents", wanted, 15), incidentElement);
     setText("incident-totals", wanted.length === 0 ? "" : `Last ${view.range}: ${countText(ofGroups.length, "incident")}, ` +
@@ -59,7 +69,7 @@ function showIncidents({status, incidents, outages, record}, hasProblems) {
     setText("no-incidents",
         record.errors.incidents ? `✕ The incidents cannot be read. ${record.errors.incidents}`
         : !record.hasIncidents ? "Reading the incidents …"
-        : record.gaps.some(gap => gap.to === Infinity) ? "This node has no record of the present, so incidents may be missing."
+        : gaps.some(gap => gap.to === Infinity) ? "There is no record of the present, so incidents may be missing."
         : wanted.length ? ""
         : view.words.length ? `No incident of the last ${view.range} matches the search.`
         : hasProblems ? `The problems above have no incident in the last ${view.range}. The single events tell more.`
@@ -182,7 +192,8 @@ async function updateOpenIncident(record) {
     if (!mine.isReading && (!mine.incident?.ended || newest.ended !== mine.incident.ended)) {
         mine.isReading = true;
         showOpenIncident(record);
-        Object.assign(mine, await readWithRelated(kind, id).catch(error => ({error: error.message})), {isReading: false});
+        const result = await readWithRelated(kind, id).catch(error => ({error: error.message}));
+        Object.assign(mine, {error: null, isReading: false}, result);
     }
     showOpenIncident(record);
 }

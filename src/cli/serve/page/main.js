@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 
-/* This file keeps the page current. The status decides whether the connection works, independently of the events. */
+/* This file keeps the page current. It is so only while the status can be read, and the events say that nothing is stale. */
 
 const PAUSE = 200, RETRY = 2 * SECOND, CHECK = 10 * SECOND;
 const REST = 5; // the pause after a refresh is this many times its duration, so a large cluster leaves the CPU idle
@@ -8,8 +8,12 @@ const SHORTEST_PERIOD = 2 * MINUTE;
 const MARGIN = 1.03; // a bar begins a little before the record, to show that nothing is cut off
 const CORE_GROUP = "Cluster Group";
 
-let lastStatus = null, record = null, isConnected = false;
-let lastAnswer = null, lastTrusted = null; // times of the last status, and of the last one with quorum
+let lastStatus = null, record = null;
+let statusDoubt = ""; // why `lastStatus` may be old; only a new status ends that
+let lastTrusted = null; // time of the last status that was beyond doubt
+
+/* Returns why the page does not show the present, or "". */
+const findDoubt = () => record?.doubt || statusDoubt;
 
 /* ---- drawing ---- */
 
@@ -25,7 +29,7 @@ function choosePeriod() {
 /* Returns all that the parts of the page show, for the time that is chosen. */
 function describeCluster() {
     const period = choosePeriod();
-    const incidents = record.since("incident", period.from), isStale = lastStatus.stale || !isConnected;
+    const incidents = record.since("incident", period.from), isStale = findDoubt() !== "";
     const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
     return {
         status: lastStatus, record, period, incidents, isStale,
@@ -36,12 +40,23 @@ function describeCluster() {
     };
 }
 
+/* The dialog covers the page, so it has the same banner. */
+function showDoubt(doubt) {
+    const text = doubt && `✕ ${doubt} ` + (lastTrusted ? `This is the last known state, which was current at ${timeText(lastTrusted)}. ` : "") +
+        "The page keeps trying.";
+    setText("connection", text);
+    setText("incident-doubt", text || (opened?.incident && opened.error ? `✕ This is the last known state. ${opened.error}` : ""));
+    if (doubt)
+        document.title = `✕ Not current – ${lastStatus?.cluster ?? "ClusPort"}`;
+}
+
 function showAll() {
-    if (!record)
+    showDoubt(findDoubt());
+    if (!record || record.doubt === null)
         return;
     noteServingGroups(lastStatus);
     const cluster = describeCluster();
-    showSummary(lastStatus, isConnected);
+    showSummary(lastStatus, cluster.isStale);
     showProblems(lastStatus.problems);
     showTimeline(cluster);
     showIncidents(cluster, lastStatus.problems.some(p => p.severity === "critical"));
@@ -60,6 +75,7 @@ function refreshIn(ms) {
 
 /* Any number of events lead to one refresh. A few more follow it, because outages and forecasts arrive without an event. */
 function refreshSoon() {
+    statusDoubt = findDoubt(); // a doubt of the record outlasts its end, until the status is read again
     if (!isDue && !isReading)
         refreshIn(pause);
     isDue = true;
@@ -87,21 +103,16 @@ async function refresh() {
     isReading = true;
     isDue = false;
     try {
-        const status = await readJson("status", {}, 5 * SECOND);
+        const doubtBefore = record?.doubt, status = await readJson("status", {}, 5 * SECOND);
         const isOther = status.revision < lastStatus?.revision || status.cluster !== lastStatus?.cluster;
         lastStatus = withoutEmptyCoreGroup(status);
-        lastAnswer = now();
-        lastTrusted = status.stale ? lastTrusted : lastAnswer;
-        isConnected = true;
+        statusDoubt = record?.doubt || doubtBefore || (status.stale ? "The cluster service does not know the present state." : "");
+        if (!statusDoubt && record?.doubt === "")
+            lastTrusted = now();
         updateRecord(isOther);
-        updateOpenIncident(record);
-        setText("connection", "");
     } catch (error) {
-        isConnected = false;
+        statusDoubt = error.message;
         idlePause = RETRY;
-        document.title = "✕ No connection – ClusPort";
-        setText("connection", `✕ ${error.message} ` +
-            (lastAnswer ? `This was the state at ${timeText(lastAnswer)}. ` : "") + "The page reconnects automatically.");
     }
     isReading = false;
     pause = Math.min(Math.max(PAUSE, REST * (performance.now() - began)), RETRY);
@@ -115,25 +126,37 @@ async function refresh() {
 function followAddress() {
     readView();
     $("search").value = addressParameters().get("search") ?? "";
-    if (isConnected && record.length < RANGES.get(view.range))
+    if (record && !findDoubt() && record.length < RANGES.get(view.range))
         updateRecord(true);
     updateOpenIncident(record);
     showAll();
 }
 
-let opener = null; // the link that has opened the dialog; it may have been drawn again when that closes
+let opener = null; // the place of the link that has opened the dialog; it may have been drawn again when that closes
 
+/* The dialog has one entry in the browser's history, and leaves none. */
 function closeIncident() {
-    if (opened)
-        location.hash = addressWith({});
+    if (opened) {
+        opened = null;
+        history.replaceState(null, "", addressWith({}));
+        if (opener)
+            history.back();
+    }
     if (opener)
-        findByKey($(opener.list), opener.key)?.focus();
+        restoreFocus(opener);
     opener = null;
 }
 
 document.querySelector("main").onclick = ({target}) => {
     const a = target.closest("ul[id] a, ol[id] a");
-    opener = a && {list: a.closest("[id]").id, key: a.dataset.key};
+    opener = a && placeOf(a, a.closest("[id]"));
+};
+$("incident").onclick = event => {
+    const a = event.target.closest("a");
+    if (a && !event.ctrlKey && !event.metaKey && !event.shiftKey) {
+        event.preventDefault();
+        location.replace(a.href);
+    }
 };
 $("search").oninput = () => {
     history.replaceState(null, "", addressWith({search: $("search").value}));
@@ -155,3 +178,4 @@ window.onhashchange = followAddress;
 showLegend();
 followAddress();
 refresh();
+setInterval(() => updateOpenIncident(record).then(() => showDoubt(findDoubt())), SECOND); // the time of an ongoing one runs on

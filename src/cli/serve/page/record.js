@@ -18,6 +18,7 @@ class ClusterRecord {
     events = []; // the latest ones, oldest first
     hasEvents = false;
     errors = {incidents: "", changes: ""};
+    doubt = null; // why the present is unknown, or ""; null until the first request for new events has ended
     isObsolete = false; // the cluster has another history now, or events were lost
 
     #abort = new AbortController();
@@ -26,7 +27,6 @@ class ClusterRecord {
     #firstRevision;
     #lastRevision;
     #history = null;
-    #hasQuorum = true;
 
     /* Changes up to the revision are read from the journal, and later ones as they happen. `onEvent` is called when the cluster
      * has changed, and `onRead` when the record has more. */
@@ -134,15 +134,21 @@ class ClusterRecord {
 
     async #follow() {
         while (!this.isObsolete && !this.#abort.signal.aborted) {
-            await this.#readNewEvents();
+            const doubt = await this.#readNewEvents().catch(error => error.message), isNews = doubt !== this.doubt;
+            this.doubt = doubt;
+            if (isNews || this.isObsolete) {
+                this.onEvent();
+                this.onRead();
+            }
             await new Promise(done => setTimeout(done, POLL));
         }
     }
 
+    /* Returns why the node's states are not current, or "". A stale port says so in each answer. */
     async #readNewEvents() {
         const since = this.#lastRevision + (this.#history ? `@${this.#history}` : "");
-        let hasQuorum = true; // a node without quorum says so in each answer
-        await readStream({filter: EVENT_KINDS, since}, AbortSignal.timeout(MINUTE), ({type, data, revision}) => {
+        let doubt = "";
+        await readStream({filter: `${EVENT_KINDS},port.stale`, since}, AbortSignal.timeout(PATIENCE), ({type, data, revision}) => {
             this.#lastRevision = revision || this.#lastRevision;
             if (type === "begin")
                 this.#history = data.history;
@@ -150,18 +156,16 @@ class ClusterRecord {
                 this.#addEvent(data);
                 this.onEvent();
             }
-            if (type.startsWith("quorum-"))
-                hasQuorum = type === "quorum-regained";
+            if (type === "stale")
+                doubt = `The cluster service does not know the present state (${data.new}).`;
             this.isObsolete = type === "lost";
             return this.isObsolete || type === "caught-up";
-        }).catch(error => {
+        }, "high").catch(error => {
             if (!error.isGone)
                 throw error;
             this.isObsolete = true;
         });
-        if (this.isObsolete || hasQuorum !== this.#hasQuorum)
-            this.onEvent();
-        this.#hasQuorum = hasQuorum;
+        return doubt;
     }
 
     #addEvent(e) {

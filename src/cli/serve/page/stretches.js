@@ -31,8 +31,10 @@ function stretchesOf({state, incidents, changes, changesFrom, gaps}) {
     let from = changesFrom, isJustAdded = false;
     for (const change of [...known, {time: Infinity, old: state}]) {
         const isBeforeFirstJoin = isJustAdded && change.old === "Down" && change.time < Infinity; // that is no outage
+        const isShutDown = change.old === "Down" &&
+            incidents.findLast(i => i.time.from < change.time && i.time.to > from)?.planned;
         if (change.old && !isBeforeFirstJoin)
-            stretches.push({from, to: change.time, look: barLookOf(change.old)});
+            stretches.push({from, to: change.time, look: isShutDown ? "planned" : barLookOf(change.old)});
         isJustAdded = !change.old;
         from = change.time;
     }

@@ -69,7 +69,7 @@ function tickElement({left, text}) {
 /* ---- rows ---- */
 
 function chipElement(o, isStale) {
-    return element("li", "", nameOf(o), " ", weak(o.type), " ", stateOf(o.state, isStale));
+    return element("li", "", nameOf(o), " ", weak(o.type), " ", stateOf(o, isStale));
 }
 
 function laneElement({object: o, bar, resources, isStale}) {
@@ -78,7 +78,7 @@ function laneElement({object: o, bar, resources, isStale}) {
         element("div", "row",
             element("span", "", element("b", "", nameOf(o)), " ", weak(o.owner && `on ${o.owner}`), " ",
                 o.at_risk && element("span", "badge busy", "⚠ at risk")),
-            stateOf(o.state, isStale)),
+            stateOf(o, isStale)),
         barElement(bar),
         resources?.length > 0 &&
             element("ul", "chips", ...resources.map(r => r.hiddenCount ? moreElement(r) : chipElement(r, isStale))),
@@ -87,8 +87,15 @@ function laneElement({object: o, bar, resources, isStale}) {
 
 /* Returns the objects with those first that need attention. */
 function byUrgency(objects, isDisturbed = () => false) {
-    const rankOf = o => isBad(o) || isDisturbed(o) ? 0 : lookOf(o.state) === "busy" ? 1 : o.at_risk ? 2 : 3;
+    const rankOf = o => isBad(o) || isDisturbed(o) ? 0 : lookOfObject(o) === "busy" ? 1 : o.at_risk ? 2 : 3;
     return [...objects].sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/* Returns the groups. Those that a problem keeps from serving have its `look`, and its time as `since`. */
+function withEffects({groups, problems}) {
+    const effects = new Map(problems.flatMap(p =>
+        p.affects.filter(each => each.down).map(each => [each.name, {look: LOOK_OF_EFFECT[each.effect], since: p.since}])));
+    return groups.map(g => ({...g, ...effects.get(g.name)}));
 }
 
 function showTimeline({status, record, period, gaps, incidents, outages, resourcesOf, incidentsOf, isStale}) {
@@ -96,13 +103,17 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
     const laneOf = (object, own = [], resources) => {
         const stretches = stretchesOf({state: object.state, incidents: own, changes: record.changes.get(object.id) ?? [],
             changesFrom: record.changesFrom, gaps});
+        if (object.look === "bad" && !ongoingOf(own) && !isStale) // a group that has never started has no incident
+            stretches.push({from: Date.parse(object.since) || period.to, to: Infinity, look: "down"});
         /* Without the incidents the gaps are unknown too, so no time may look healthy. */
         const layers = record.hasIncidents ? layersOf(stretches, period) : [];
         return {object, resources, isStale, bar: {layers, marks: marksOf(own, period, MARK_WIDTH / width * BAR_UNITS)}};
     };
     const wantedResources = g => (resourcesOf.get(g.name) ?? []).filter(r => isWanted(g.name, r.name, r.type, r.state, r.owner));
-    const nodes = byUrgency(status.nodes.filter(n => isWanted(n.name, n.state)));
-    const wantedGroups = status.groups.filter(g =>
+    const isShutDown = n => isBad(n) && ongoingOf(outagesOf.get(n.name))?.planned;
+    const allNodes = byUrgency(status.nodes.map(n => isShutDown(n) ? {...n, look: "off"} : n));
+    const nodes = allNodes.filter(n => isWanted(n.name, n.state));
+    const wantedGroups = withEffects(status).filter(g =>
         isWanted(g.name, g.state, g.owner, g.at_risk ? "at risk" : "") || wantedResources(g).length);
     /* If not all groups fit, those with the latest incidents are shown. Otherwise they keep their places. */
     const lastIncidentOf = g => incidentsOf.get(g.id)?.at(-1).time.from ?? 0;
@@ -115,7 +126,7 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
     draw("ranges", ranges, rangeElement);
     for (const id of ["node-axis", "group-axis"])
         draw(id, ticksOf(period, width), tickElement);
-    draw("node-states", firstOf("node states", byUrgency(status.nodes), 8, ({name, state}) => ({name, state, isStale})),
+    draw("node-states", firstOf("node states", allNodes, 8, ({name, state, look}) => ({name, state, look, isStale})),
         n => chipElement(n, n.isStale));
     draw("node-list", firstOf("nodes", nodes, 16, n => laneOf(n, outagesOf.get(n.name))), laneElement);
     draw("network-list",
@@ -123,6 +134,7 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
         n => chipElement(n, n.isStale));
     draw("group-list", firstOf("groups", groups, FIRST_GROUPS, g =>
         laneOf(g, incidentsOf.get(g.id), firstOf(g.id, byUrgency(wantedResources(g)), 8))), laneElement);
+    $("no-groups").hidden = status.groups.length > 0 || isStale;
     setText("timeline-note", timelineNote(record, nodes.length + groups.length, incidents.length));
 }
 
