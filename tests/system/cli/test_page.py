@@ -242,7 +242,7 @@ class Page(unittest.TestCase):
         done("resource", "create", "server", "--group", "web", "--type", "Generic Application", "CommandLine=/nonexistent")
         run("group", "online", "web")
         self.browser.wait_for_text("problem-list", "next start at")
-        self.browser.click("#problem-list a")
+        self.browser.wait_for("(a => a && !a.click())(document.querySelector('#problem-list a'))")  # each restart moves it
         self.browser.wait_for_text("incident-body", "so far")
         self.service.process.send_signal(signal.SIGSTOP)
         try:
