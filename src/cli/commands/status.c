@@ -154,7 +154,7 @@ static void print_answering_node(const struct cli *cli)
 
 /* Prints the summary, the problems, and how current the status is. `only` is the NAME of the
  * command, or NULL. */
-static void print_status_head(const struct cluster_status *s, const char *only)
+static void print_status_head(struct cluster_status *s, const char *only)
 {
     char *subject = join_two(s->cluster, only ? ", " : "", only ? only : "");
     char *name = escape_controls(subject, ""), *counts = status_counts(s);

@@ -112,28 +112,57 @@ static const char *skip_optional_prefix(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : text;
 }
 
-/* Returns the malloc'ed text of an affected object, without the failure that the line above has as
- * the cause. That is "db did not start" for the note "it did not start", or else "db: NOTE". */
+/* Returns the length of the clause at `text` if it repeats the failure, or else 0. A cause may go
+ * on after a comma, and a note after a semicolon. */
+static size_t measure_repetition(const char *text, const char *failure)
+{
+    size_t n = 0;
+    while (text[n] && text[n] == failure[n])
+        n++;
+    return (!text[n] || text[n] == ';') && (!failure[n] || failure[n] == ',') ? n : 0;
+}
+
+/* Returns the malloc'ed text of an affected object, without the failure that the first line has as
+ * the cause. That is "db did not start" for the clause "it did not start", or else "db: CLAUSE". */
 static char *describe_affected_once(const json_t *affected, const char *cause)
 {
     const char *text = json_text_field(affected, "text");
-    const char *failure = skip_optional_prefix(cause, json_text_field(affected, "name"));
-    _cleanup_free_ char *repeated = join_two(*failure == ':' ? "" : ": it", "", failure);
-    const char *at = failure != cause ? strstr(text, repeated) : NULL;
-    const char *rest = at ? at + strlen(repeated) : NULL;
-    const bool is_whole_clause = rest && (*rest == '\0' || *rest == ';');
-    if (!is_whole_clause)
-        return or_exit(strdup(text));
-    return formatted_text("%.*s%s", (int)(at - text), text, rest);
+    const char *rest = skip_optional_prefix(cause, json_text_field(affected, "name"));
+    _cleanup_free_ char *failure = join_two(*rest == ':' ? "" : " it", "", rest + (*rest == ':'));
+    for (const char *at = text; rest != cause && (at = strpbrk(at, ":;")); at++) {
+        const size_t length = measure_repetition(at + 1, failure);
+        if (length > 0)
+            return formatted_text("%.*s%s", (int)(at - text), text, at + 1 + length);
+    }
+    return or_exit(strdup(text));
 }
 
-/* The summary has named the groups. */
-static void print_problem(const json_t *problem)
+/* Prints the reasons. On Pacemaker those of several nodes often end with the error of the cause. */
+static void print_reasons_once(const json_t *problem)
+{
+    static const char mark[] = " failed: ";
+    const char *error = strstr(json_text_field(problem, "cause"), mark);
+    _cleanup_free_ char *copy = or_exit(strdup(json_text_field(problem, "why")));
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n")) && *line;) {
+        const char *own = error ? strstr(line, mark) : NULL;
+        _cleanup_free_ char *brief =
+            own && measure_repetition(own, error) == strlen(own)
+                ? formatted_text("%.*s failed with the error in the first line", (int)(own - line),
+                                 line)
+                : NULL;
+        print_problem_lines("", brief ? brief : line);
+    }
+}
+
+/* The summary has named the groups. `told` maps keys such as "resource:db" to what has been
+ * said of that object. */
+static void print_problem(const json_t *problem, json_t *told)
 {
     _cleanup_free_ char *head = describe_problem(problem);
     size_t count = 0;
     int64_t since_ms;
     print_sentence(head, 0, 4);
+    json_put(told, json_text_field(problem, "key"), json_string(json_text_field(problem, "cause")));
     if (parse_json_time(json_text_field(problem, "since"), &since_ms) &&
         !json_has_text(problem, "kind", "corosync")) {
         _cleanup_free_ char *since = local_moment_text(since_ms);
@@ -142,12 +171,16 @@ static void print_problem(const json_t *problem)
     const bool has_conditions = json_array_size(json_object_get(problem, "conditions")) > 0;
     if (json_has_text(problem, "kind", "quorum") && !has_conditions)
         return; /* the line "away" has the rest */
-    print_problem_lines("", json_text_field(problem, "why"));
+    print_reasons_once(problem);
     print_further_conditions(problem);
     JSON_FOREACH (each, json_object_get(problem, "affects")) {
+        if (json_has_text(each, "type", "group") || count++ >= MAX_EFFECTS)
+            continue;
         _cleanup_free_ char *text = describe_affected_once(each, json_text_field(problem, "cause"));
-        if (!json_has_text(each, "type", "group") && count++ < MAX_EFFECTS)
-            print_sentence(text, printf("  "), 4);
+        _cleanup_free_ char *key =
+            join_two(json_text_field(each, "type"), ":", json_text_field(each, "name"));
+        print_sentence(text, printf("  "), 4);
+        json_put(told, key, json_string(json_text_field(each, "text")));
     }
     if (count > MAX_EFFECTS)
         printf("  and %zu more\n", count - MAX_EFFECTS);
@@ -155,14 +188,27 @@ static void print_problem(const json_t *problem)
     print_problem_advice(json_text_field(problem, "advice"));
 }
 
-void print_status_problems(const struct cluster_status *s)
+/* A note that says anything more stays whole. */
+static void shorten_told_notes(const struct status_rows *rows, const char *type, const json_t *told)
 {
+    STATUS_FOREACH (row, *rows) {
+        _cleanup_free_ char *key = *row->detail ? join_two(type, ":", row->name) : NULL;
+        if (key && strstr(json_text_field(told, key), row->detail))
+            row->detail = "see above";
+    }
+}
+
+void print_status_problems(struct cluster_status *s)
+{
+    json_auto_t *told = or_exit(json_object());
     const json_t *problems = s->problems;
     _cleanup_free_ char *silence = describe_silence(s);
     for (size_t i = 0; i < MIN(json_array_size(problems), (size_t)MAX_PROBLEMS); i++)
-        print_problem(json_array_get(problems, i));
+        print_problem(json_array_get(problems, i), told);
     if (json_array_size(problems) > MAX_PROBLEMS)
         printf("and %zu more\n", json_array_size(problems) - MAX_PROBLEMS);
     if (*silence)
         print_sentence(silence, 0, 2);
+    shorten_told_notes(&s->groups, "group", told);
+    shorten_told_notes(&s->resources, "resource", told);
 }

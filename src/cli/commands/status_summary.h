@@ -10,6 +10,7 @@ char *status_counts(const struct cluster_status *s);
 char *describe_problem(const json_t *problem);
 /* Returns a malloc'ed line, which is empty unless the cluster's messages are silenced. */
 char *describe_silence(const struct cluster_status *s);
-void print_status_problems(const struct cluster_status *s);
+/* Also replaces each note in the rows that this has told by a reference to it. */
+void print_status_problems(struct cluster_status *s);
 
 #endif

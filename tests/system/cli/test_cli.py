@@ -78,9 +78,10 @@ class CommandLine(CommandTest):
         self.scripted("broken", "[ $1 != Online ]")
         self.done("resource", "set", "broken", "--common", "RestartAction=0")
         self.refused(3, "group", "online", self.group, "--wait")
-        head = self.done("status", self.group).split("\n\n")[0]
-        self.assertEqual(head.count("Online gave exit code 1"), 1, head)
-        self.assertIn("resource 'broken' is Failed; it will not restart automatically", head)
+        text = self.done("status", self.group)
+        self.assertEqual(text.count("Online gave exit code 1"), 1, text)
+        self.assertIn("resource 'broken' is Failed; it will not restart automatically", text)
+        self.assertRegex(text, r"\nbroken +Failed .* see above\n")
 
     def test_a_pending_group_is_waited_for(self):
         """Each action of the script waits until its file is there."""

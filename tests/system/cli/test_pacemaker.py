@@ -5,6 +5,7 @@
 import json
 import os
 import re
+import time
 
 from commands import USER, CliTest, open_url, outcome, run, run_shell
 from harness import LIMIT, main, until
@@ -310,8 +311,24 @@ class Pacemaker(PacemakerTest):
             "Cluster prod: 1 failed, 2 offline, 2 online", "critical: web is DOWN: bad has failed", "  resource 'bad' is Failed: no disk",
             "  resource 'weak' is Online: slow", "  resource 'late' is Offline: no room", "critical: odd is DOWN: nothing is starting it",
             "warning: node3 is down"])
+        self.report(resources=[resource("last", "web", "Offline", detail="no turn")])  # a problem names only three
+        text = until(lambda: "\nlast " in (text := self.done("status")) and text)
+        self.assertEqual([text.count(note) for note in ("no disk", "slow", "no room", "no turn", "promoted", "ended 2 programs", "see above")],
+                         [1, 1, 1, 1, 1, 1, 3], text)
+        self.assertRegex(text, r"\nbad +Failed .* see above\n")
+        self.assertIn("no disk", [row["detail"] for row in self.json("status")["resources"]])
         self.report(groups=[group(f"g{i}", "Failed") for i in range(9)])
         self.assertIn("\nand 2 more\nat revision", until(lambda: "g8" in (text := self.done("status")) and text))
+
+    def test_the_status_tells_an_error_once(self):
+        self.start(**WEB)
+        for node in "12":
+            failure = f"start on node{node} failed: no disk; really none"
+            self.report_web("Failed", node, detail=f"failed too often on node{node}; {failure}", failure=failure, failure_time=int(time.time()))
+        text = until(lambda: "often on node2" in (text := self.done("status")) and text)
+        self.assertEqual(text.count("no disk; really none"), 1, text)
+        self.assertIn("start on node1 failed with the error in the first line\n", text)
+        self.assertIn("  resource 'page' is Failed: failed too often on node2\n", text)
 
     def test_a_finished_live_migration_is_no_outage(self):
         self.start(**WEB)
@@ -495,7 +512,7 @@ class Pacemaker(PacemakerTest):
         self.done("cluster", "set", "WatchResources=" + page)
         status = self.done("status")
         for part in (r"Cluster c\u202e: 1 failed", f"\nwarning: cluster{shown}\n", "these resources: p\\u202e\n", f"  node{shown}\n", f"  group{shown}\n",
-                     f"  resource{shown}\n"):
+                     f": resource{shown}\n"):
             self.assertIn(part, status)
         for command, code in ((("status",), 0), (("top", "-1"), 0), (("watch", "--since", "0", "--timeout", "0"), 124), (("export",), 0),
                               (("resource", "show", page), 0), (("group", "owners", web, "n" + odd), 0), (("group", "move", web, "--wait"), 3)):
@@ -567,7 +584,7 @@ class Pacemaker(PacemakerTest):
         lines = self.done("top", "-1").splitlines()
         self.assertEqual(lines[1:3], ["critical: b is DOWN: one has failed", "critical: a is DOWN: no node"])
         self.assertEqual([line.split()[0] for line in lines[10:17]], "a no b one two web page".split())
-        self.assertIn("\nGROUP  STATE   OWNER  NOTE\na      Failed  node1  no node\n", self.done("status", "a"))
+        self.assertIn("\nGROUP  STATE   OWNER  NOTE\na      Failed  node1  see above\n", self.done("status", "a"))
         for state in "Joining", "Up":
             self.report(nodes=[{**NODES[2], "state": state}])
             self.done("wait", "--for", state, "node", "node3")

@@ -325,15 +325,8 @@ class Top(CommandTest):
     def test_tables_and_events_on_a_terminal(self):
         since = str(self.revision())
         detail = self.fail_for_a_reason()
-        for columns, indent in (130, None), (80, 4):
-            t = self.terminal(24, columns, command=(CLUSPORT, "status", "bad"))
-            lines = t.until(lambda lines: detail.split()[-1] in "".join(lines).partition("NOTE")[2])
-            lines = lines[["NOTE" in line for line in lines].index(True):]
-            column = lines[0].index("NOTE")
-            self.assertEqual([lines[1][column:], *(line[indent or column:] for line in lines[2:] if line)],
-                             [line.strip() for line in textwrap.wrap(detail, columns, initial_indent=" " * column,
-                                                                     subsequent_indent=" " * (indent or column))])
-            self.assertEqual((t.color_of("Generic", "Failed"), t.color_of("bad", "Generic")), ("red", "default"))
+        t = self.terminal(24, 130, command=(CLUSPORT, "status", "bad"))
+        self.assertEqual((t.color_of("Generic", "Failed"), t.color_of("bad", "Generic")), ("red", "default"))
         t = self.terminal(60, 80, command=(CLUSPORT, "resource", "show", "bad"))
         self.assertEqual((t.color_of("state", "Failed"), t.color_of("type", "Generic")), ("red", "default"))
         t = self.terminal(command=(CLUSPORT, "status", "bad"), env=dict(os.environ, NO_COLOR="1"))
@@ -346,6 +339,16 @@ class Top(CommandTest):
         for columns, room in (99, 14), (100, 26):
             t = self.terminal(4, columns, command=(CLUSPORT, "watch", "--since", since, "--count", "1", "--filter", "resource.state"))
             t.shows("resource.state".ljust(room) + " bad")
+        self.done("resource", "offline", "bad", "--wait")  # no problem tells the note now
+        detail = self.show("bad")["detail"]
+        for columns, indent in (130, None), (80, 4):
+            t = self.terminal(24, columns, command=(CLUSPORT, "status", "bad"))
+            lines = t.until(lambda lines: detail.split()[-1] in "".join(lines).partition("NOTE")[2])
+            lines = lines[["NOTE" in line for line in lines].index(True):]
+            column = lines[0].index("NOTE")
+            self.assertEqual([lines[1][column:], *(line[indent or column:] for line in lines[2:] if line)],
+                             [line.strip() for line in textwrap.wrap(detail, columns, initial_indent=" " * column,
+                                                                     subsequent_indent=" " * (indent or column))])
 
     def test_a_secret_is_not_shown(self):
         self.dummy("safe")
