@@ -359,8 +359,8 @@ typedef enum CLUSPORT_PART {
     ClusportPartCommon = 35,
     ClusportPartReadOnly = 36,
     ClusportPartPrivate = 37,
-    /* the common properties of a group or resource that differ from their defaults, except for
-     * Type, PersistentState and DefaultOwner */
+    /* the common properties that differ from their defaults, except for Type, PersistentState and
+     * DefaultOwner. A service of release 1.7 tells them only for groups and resources. */
     ClusportPartSettings = 38,
     ClusportPartValue = 39, /* a value of the registry, as one property without a name */
 } CLUSPORT_PART;

@@ -152,7 +152,7 @@ _clusport() {
         choices=$'--cluster\n--host\n--format\n--socket\n--help'
         case $command in
         # Their usage leaves out the rare options.
-        group | resource) choices+=$'\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
+        group | resource) choices+=$'\n--all\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
         ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
         ;;

@@ -130,7 +130,7 @@ static void put_listed_part(struct part_writer *w, enum object_part part)
         put_scope_part(w, PROPERTIES_COMMON_READ_ONLY);
     else if (part == PART_PRIVATE)
         property_visit_private(w->o, put_shown_property, w);
-    else if (part == PART_SETTINGS && (w->group || w->resource))
+    else if (part == PART_SETTINGS && schema_common(w->o->type))
         put_settings_part(w);
     object_table_put_text(w->out, "");
 }

@@ -16,7 +16,7 @@ static const struct property_effect {
 #define APPLIES NULL
 #define REFUSED NULL
 #define EFFECT(object, property, ...) {OBJECT_##object, #property, {__VA_ARGS__}},
-#include "model/property_effects.def"
+#include "base/property_effects.def"
 };
 
 static const char *const restart_properties[] = {"RestartDelay", "RestartThreshold",

@@ -12,6 +12,7 @@
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
+#include "cli/objects/shown_properties.h"
 #include "cli/options.h"
 #include "cli/request_options.h"
 #include "cli/text/diagnostics.h"
@@ -23,7 +24,7 @@
 #define WATCH_RESOURCES "WatchResources"
 #define SHOW_PHYSICAL_DISKS "ShowPhysicalDisks"
 
-static int verb_cluster_show(struct cli *cli, int argc, char **argv)
+static json_t *cluster_details(struct cli *cli, const char *unused)
 {
     WCHAR name[256] = L"";
     DWORD length = 256;
@@ -33,7 +34,12 @@ static int verb_cluster_show(struct cli *cli, int argc, char **argv)
     json_object_set_new(j, "common",
                         ask_all_properties(cli->cluster, CLUSCTL_CLUSTER_GET_COMMON_PROPERTIES,
                                            CLUSCTL_CLUSTER_GET_RO_COMMON_PROPERTIES));
-    return print_object(cli, j);
+    return j;
+}
+
+static int verb_cluster_show(struct cli *cli, int argc, char **argv)
+{
+    return run_show_verb(cli, argc, argv, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, cluster_details);
 }
 
 static bool is_switch_word(const char *text)
@@ -81,8 +87,9 @@ static int refuse_cluster_property(struct cli *cli, json_t *common, const char *
     json_object_foreach (common, name, value)
         suggestion_consider(&s, name);
     char *suggested = suggestion_text(&s);
-    const int exit_code = cli_usage(
-        cli, "there is no property '%s'; `clusport cluster show` lists them%s", given, suggested);
+    const int exit_code =
+        cli_usage(cli, "there is no property '%s'; `clusport cluster show --all` lists them%s",
+                  given, suggested);
     free(suggested);
     free(given);
     return exit_code;
@@ -180,7 +187,7 @@ static int verb_cluster_maintenance(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"show", "", verb_cluster_show},
+    {"show", "[--all]", verb_cluster_show, .opens_cluster = true},
     {"rename", "NEW-NAME", verb_cluster_rename},
     {"set", "[--common] PROPERTY=VALUE...", verb_cluster_set, .tells_change = true},
     {"unset", "[--common] PROPERTY...", verb_cluster_unset, .tells_change = true},

@@ -16,6 +16,7 @@
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
+#include "cli/objects/shown_properties.h"
 #include "cli/options.h"
 #include "cli/request_options.h"
 #include "cli/requests/object_verbs.h"
@@ -50,11 +51,11 @@ static int verb_group_list(struct cli *cli, int argc, char **argv)
     return list_objects(cli, argc, argv, &listing);
 }
 
-static int verb_group_show(struct cli *cli, int argc, char **argv)
+static json_t *group_details(struct cli *cli, const char *name)
 {
-    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, name);
     if (!o.handle)
-        return EXIT_ERROR;
+        return NULL;
     json_t *j = describe_group(&o);
     json_object_set_new(j, "name", ask_text(o.group, CLUSCTL_GROUP_GET_NAME));
     json_object_set_new(j, "preferred_owners",
@@ -62,7 +63,12 @@ static int verb_group_show(struct cli *cli, int argc, char **argv)
     json_object_set_new(j, "starts_after", group_provider_groups(o.group));
     add_properties(j, "properties", o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
     add_properties(j, "common", o.group, CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
-    return print_object(cli, j);
+    return j;
+}
+
+static int verb_group_show(struct cli *cli, int argc, char **argv)
+{
+    return run_show_verb(cli, argc, argv, CLUSTER_OBJECT_TYPE_GROUP, "GROUP", group_details);
 }
 
 /* Accepts an existing group for `create --or-update`, unless it is of a kind that `create` does not
@@ -283,7 +289,7 @@ static int verb_group_depend(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "[--state STATE] [--group GROUP] [--object group/NAME]", verb_group_list,
      .opens_cluster = true},
-    {"show", "GROUP", verb_group_show},
+    {"show", "GROUP [--all]", verb_group_show, .opens_cluster = true},
     {"create", "GROUP [--or-update] [--force]", verb_group_create, .tells_change = true},
     {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},
     {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},

@@ -12,6 +12,7 @@
 #include "cli/objects/listing.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
+#include "cli/objects/shown_properties.h"
 #include "cli/options.h"
 #include "cli/request_options.h"
 #include "cli/text/diagnostics.h"
@@ -43,14 +44,19 @@ static int verb_node_list(struct cli *cli, int argc, char **argv)
     return list_objects(cli, argc, argv, &listing);
 }
 
-static int verb_node_show(struct cli *cli, int argc, char **argv)
+static json_t *node_details(struct cli *cli, const char *name)
 {
-    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, name);
     if (!o.handle)
-        return EXIT_ERROR;
+        return NULL;
     json_t *node = describe_node(o.node);
     add_properties(node, "properties", o.node, CLUSCTL_NODE_GET_PRIVATE_PROPERTIES);
-    return print_object(cli, node);
+    return node;
+}
+
+static int verb_node_show(struct cli *cli, int argc, char **argv)
+{
+    return run_show_verb(cli, argc, argv, CLUSTER_OBJECT_TYPE_NODE, "NODE", node_details);
 }
 
 /* Returns whether the drain has begun. On a single machine the groups stay where they are. */
@@ -156,7 +162,7 @@ static int verb_node_evict(struct cli *cli, int argc, char **argv)
 
 static const struct verb verbs[] = {
     {"list", "[--state STATE] [--object node/NAME]", verb_node_list, .opens_cluster = true},
-    {"show", "NODE", verb_node_show},
+    {"show", "NODE [--all]", verb_node_show, .opens_cluster = true},
     {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause,
      EFFECT_PREVIEWED},
     {"drain", "NODE [--to NODE] [--wait [--timeout DURATION]]", verb_node_pause, EFFECT_PREVIEWED},

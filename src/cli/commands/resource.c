@@ -17,6 +17,7 @@
 #include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
 #include "cli/objects/resource_details.h"
+#include "cli/objects/shown_properties.h"
 #include "cli/objects/type_definition.h"
 #include "cli/options.h"
 #include "cli/request_options.h"
@@ -45,8 +46,8 @@ static int verb_resource_list(struct cli *cli, int argc, char **argv)
 
 static int verb_resource_show(struct cli *cli, int argc, char **argv)
 {
-    json_t *j = resource_details(cli, argv[1]);
-    return j ? print_object(cli, j) : EXIT_ERROR;
+    return run_show_verb(cli, argc, argv, CLUSTER_OBJECT_TYPE_RESOURCE, "RESOURCE",
+                         resource_details);
 }
 
 struct setting {
@@ -595,7 +596,7 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "[--state STATE] [--group GROUP] [--type TYPE] [--object resource/NAME]",
      verb_resource_list, .opens_cluster = true},
-    {"show", "RESOURCE", verb_resource_show},
+    {"show", "RESOURCE [--all]", verb_resource_show, .opens_cluster = true},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
      verb_resource_create, EFFECT_PREVIEWED, .tells_change = true},
     {"delete", "RESOURCE [--force]", verb_resource_delete, EFFECT_PREVIEWED},

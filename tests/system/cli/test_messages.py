@@ -50,7 +50,7 @@ resource move a | resource: --group is missing
 resource maintenance a maybe | resource: the mode must be on or off, not 'maybe'
 cluster set | cluster: PROPERTY=VALUE is missing
 cluster unset | cluster: PROPERTY is missing
-cluster set Color=red | cluster: there is no property 'Color'; `clusport cluster show` lists them
+cluster set Color=red | cluster: there is no property 'Color'; `clusport cluster show --all` lists them
 cluster set WatchResources=none WatchResourcesToo=x | cluster: there is no property 'WatchResourcesToo'
 cluster unset Color | cluster: there is no property 'Color'
 cluster set WatchResources=ON | cluster: WatchResources takes names
@@ -211,7 +211,7 @@ class Messages(CliTest):
         overview, of_group = self.done("--help"), self.done("group", "--help")
         self.assertEqual((outcome()[:2], self.done("help"), self.done("-h")), ((2, overview), overview, overview))
         self.assertEqual((self.done("help", "group"), self.do("--format text group list -h")), (of_group, of_group))
-        self.assertRegex(of_group, r"^Usage: clusport group list .*\n       clusport group show GROUP\n(?s:.*)\n\nmanage groups of .*\n\nowners: "
+        self.assertRegex(of_group, r"^Usage: clusport group list .*\n       clusport group show GROUP \[--all\]\n(?s:.*)\n\nmanage groups of .*\n\nowners: "
                                    r"(?s:.*)\n\nclusport-group\(1\) says more.\n$")
         self.assertNotIn("says more", self.done("help", "version"))
         self.assertEqual(self.done("--version"), self.do("-- version"))
@@ -315,7 +315,7 @@ class Messages(CliTest):
                          "s         Offline  ocf:heartbeat:Dummy  g      node1\nNODE   ID  STATE\nnode1  1   Up\n")
         self.assertRegex(self.do("resource show S"), r"^name: s\nstate: Offline\ntype: ocf:heartbeat:Dummy\ngroup: g\nowner: node1\n"
                          r"detail: \nneeds_restart: no\nwatched: \nid: [0-9a-f-]{36}\ndepends_on: r\npossible_owners: node1\nproperties:\ncommon:\n  Deadlock")
-        self.assertRegex(self.do("group show G"), r"^name: g\nstate: Offline\nowner: node1\nresources: r, s\npreferred_owners: .*\n"
+        self.assertRegex(self.do("group show G --all"), r"^name: g\nstate: Offline\nowner: node1\nresources: r, s\npreferred_owners: .*\n"
                          r"starts_after: \nproperties:\ncommon:\n(?s:.*)  Description: web\n  FailbackWindowEnd: 4294967295 \(any time\)\n")
         node, cluster = self.show("node1", "node"), self.json("cluster", "show")
         self.assertEqual((node["id"], node["common"]["NodeName"], node["common"]["Description"]), ("1", "node1", ""))

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Goes through src/model/property_effects.def: a property applies, or its change causes a warning.
+"""Goes through src/base/property_effects.def: a property applies, or its change causes a warning.
 tests/unit/pacemaker-adapter/test_effects.c asks the scheduler about the rest."""
 
 import re
@@ -38,7 +38,7 @@ SCENARIOS = {
 def read_source() -> dict[tuple[str, str], list[str]]:
     """Returns the three cells of each object and property, in the manual's words."""
     rows = re.findall(r"^(\w+)\((\w+), (\w+), (.*)\)$",
-                      re.sub('".*?"', "ADVICE", read(f"{SOURCE}/src/model/property_effects.def")),
+                      re.sub('".*?"', "ADVICE", read(f"{SOURCE}/src/base/property_effects.def")),
                       re.M)
     short = {"NOWHERE": "-, -, -", "ONE_MACHINE": "APPLIES, -, -"}
     words = {"APPLIES": "yes", "REFUSED": "refused"}
@@ -67,14 +67,38 @@ def set_common(cluster: clusport.Cluster, kind: str, name: str, key: str, number
     return _api.lib.ClusportGetReason().decode()
 
 
+def show(test: CommandTest, kind: str, name: str, *options: str) -> str:
+    return test.done(kind, "show", *([name] if name else []), *options)
+
+
+def check_shown(test: CommandTest, column: int, names: dict[str, str]) -> None:
+    """While nothing is set, `show` has the properties without effect only with --all, or in JSON."""
+    for kind in "resource", "group", "node", "cluster":
+        brief, whole, data = (show(test, kind, names[kind], *options)
+                              for options in ([], ["--all"], ["--format", "json"]))
+        for key, cells in ((key, cells) for (of, key), cells in TABLE.items() if of == kind):
+            test.assertEqual((f"  {key}: " in brief, f"  {key}: " in whole, f'"{key}"' in data),
+                             (cells[column] != "no", True, True), (kind, key))
+        hidden = set(whole.splitlines()) - set(brief.splitlines())
+        test.assertIn(f"\nnot_shown: {len(hidden)} without effect here; add --all\n", brief)
+        test.assertIn("  Description: ", brief)
+        test.assertNotIn("set_without_effect", brief)
+        test.assertNotIn("not_shown", whole + data)
+
+
 def check_column(test: CommandTest, column: int, group_name: str, resource_name: str) -> None:
     with clusport.Cluster() as cluster:
         names = {"resource": resource_name, "group": group_name, "resource type": DUMMY,
                  "node": cluster.groups[group_name].owner, "cluster": ""}
+        check_shown(test, column, names)
         for (kind, key), cells in TABLE.items():
             warning = set_common(cluster, kind, names[kind], key)
             test.assertEqual(bool(re.search(f"{key} has no effect .+: .+", warning)),
                              cells[column] == "no", (kind, key, warning))
+            # The scripted adapter does not report a value back.
+            if cells[column] == "no" and column == 0 and kind != "resource type":
+                test.assertRegex(show(test, kind, names[kind]),
+                                 rf"(?s)\n  {key}: .*\nset_without_effect: [^\n]*\b{key}\b")
 
 
 def list_agent_calls(steps: str) -> list[str]:
@@ -99,6 +123,16 @@ class OneMachine(CommandTest):
 
     def test_warnings(self) -> None:
         check_column(self, 0, self.group, self.dummy("app"))
+
+    def test_show_follows_the_type(self) -> None:
+        self.resources.append("app")
+        self.done("resource", "create", "app", "--group", self.group, "--type",
+                  "Generic Application", "CommandLine=true", "UseNetworkName=1")
+        brief = show(self, "resource", "app")
+        self.assertRegex(brief, r"(?s)  WaitForExit: 0\n.*  UseNetworkName: 1\n.*"
+                                r"\nset_without_effect: UseNetworkName\n")
+        self.assertNotRegex(brief, "InteractWithDesktop|SeparateMonitor")
+        self.assertIn("  InteractWithDesktop: 0\n", show(self, "resource", "app", "--all"))
 
     def test_effects(self) -> None:
         for kind, key in (row for row, cells in TABLE.items() if cells[0] == "yes"):
@@ -188,6 +222,12 @@ class Pacemaker(PacemakerTest):
     def test_warnings_in_a_group_of_pcs(self) -> None:
         self.start_web(kind="group", settings={"kind": "group"})
         check_column(self, 2, "web", "page")
+
+    def test_show_keeps_what_is_set(self) -> None:
+        self.start(groups=[group("web")],
+                   resources=[resource("page", "web", common={"RestartDelay": "700"})])
+        self.assertRegex(show(self, "resource", "page"),
+                         r"(?s)  RestartDelay: 700 ms\n.*\nset_without_effect: RestartDelay\n")
 
     def test_the_engine_warns_too(self) -> None:
         self.start_web()

@@ -129,7 +129,7 @@ static void each_property_that_applies_changes_the_schedule(void **state)
 #define EFFECT(object, property, machine, own, foreign)                                            \
     try_cell(*state, #object, #property, #own, true);                                              \
     try_cell(*state, #object, #property, #foreign, false);
-#include "model/property_effects.def"
+#include "base/property_effects.def"
 }
 
 /* ---- the cluster's defaults ---- */
