@@ -22,7 +22,7 @@ LIBRARY = ["src/lib/libclusapi.so.0", "src/lib/libclusapi-w16.so.0", "src/resuti
 SERVICE = ["src/service/clusportd", "agents", "tests/support/lone-group.so", "tests/support/net-group.so",
            "tests/unit/journal/journal_dump", "tests/support/history/librecorder.so", "src/pacemaker-adapter/clusport-pacemaker",
            "src/replication/clusport-corosync.so"], ["agents/types", "tests/support/history"]
-TOOLS = ["src/cli/clusport"], ["python/clusport"]
+TOOLS = ["src/cli"], ["python/clusport"]
 REPLAY = ["src/replay/clusport-replay", "src/service/clusport-replayd"], []
 
 # Each pattern must match a test of the release.
