@@ -202,13 +202,16 @@ class AppriseWitness:
 
     def note_exception(self, _: Any) -> bool:
         error = sys.exc_info()[1]  # those of requests and smtplib are OSErrors too
-        codes = [code for code, _ in getattr(error, "recipients", {}).values()]
-        is_final = max([getattr(error, "smtp_code", 0), *codes]) >= 500
-        self.is_unreachable |= isinstance(error, OSError) and not is_final
+        is_refusal = getattr(error, "smtp_code", 0) >= 500 or hasattr(error, "recipients")
+        self.is_unreachable |= isinstance(error, OSError) and not is_refusal
         return True
 
     def judge(self, name: str, url: str) -> Result:
+        """A URL can have several targets. The trouble of one is no outage, or the others would
+        get this message again and again, and no later one."""
         error = f"{name} has not accepted the message{describe_reason(self.log.getvalue(), url)}"
+        if any(answer.status_code < 300 for answer in self.answers):
+            return Result(error, True)
         if self.is_unreachable or not self.answers:
             return Result(error, not self.is_unreachable)
         return judge_answer(error, self.answers[-1].status_code, self.answers[-1].headers)

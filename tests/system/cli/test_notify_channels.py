@@ -5,6 +5,7 @@
 import email
 import email.policy
 import grp
+import http.server
 import json
 import os
 import re
@@ -52,6 +53,13 @@ class MailHandler(socketserver.StreamRequestHandler):
         for line in self.rfile:
             code = self.server.code if line.lower().startswith(self.server.command) else 250
             self.wfile.write(b"%d said\r\n" % code)
+
+
+class BusyTopicHandler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        request = self.path.encode() + self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response_only(429 if b"busy" in request else 200)
+        self.end_headers()
 
 
 def utc(ahead_s):
@@ -113,8 +121,17 @@ class Receivers(unittest.TestCase):
         self.addCleanup(server.shutdown)
         url = f"mailto://127.0.0.1:{server.server_address[1]}?from=a@example.org&to=b@example.org"
         for server.command, server.code, is_refusal in ((b"mail", 451, False), (b"mail", 552, True),
-                                                        (b"rcpt", 550, True)):
+                                                        (b"rcpt", 550, True), (b"rcpt", 452, True)):
             self.assertEqual(self.judge("apprise", url), [is_refusal, 0])
+
+    def test_one_busy_target_of_apprise_does_not_hold_up_the_others(self):
+        need("apprise")
+        server = self.enterContext(socketserver.TCPServer(("127.0.0.1", 0), BusyTopicHandler))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        for topics, is_refusal in ("busy", False), ("busy/free", True), ("free/busy", True):
+            url = f"ntfy://127.0.0.1:{server.server_address[1]}/{topics}?mode=private"
+            self.assertEqual(self.judge("apprise", url), [is_refusal, 0], topics)
 
     def test_short_messages_and_chats(self):
         self.assert_fits(urllib.parse.parse_qs(self.apprise(f"twilio://AC{'a' * 32}:{'b' * 32}@15555550100/15555550101"))["Body"][0], 160)
