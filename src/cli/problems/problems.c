@@ -126,6 +126,8 @@ static struct problem *raise_lost_node(struct problem_list *list, const struct v
             words = "is joining";
         else if (n->outage->cause == CAUSE_FENCED)
             words = "was fenced";
+        else if (n->outage->cause == CAUSE_STANDBY)
+            words = "has not returned from its shutdown";
         break;
     }
     return raise_node_problem(list, n, WEIGHT_FAULT, "node-lost", words);

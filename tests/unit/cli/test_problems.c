@@ -394,6 +394,12 @@ static void test_a_seen_crash_is_a_failure(_unused_ void **state)
     expect_problems(CRASH("r@n1", DEGRADED, "true"), "group:a warning/warning! a");
 }
 
+static void test_a_node_that_was_shut_down_is_not_called_lost(_unused_ void **state)
+{
+    expect_field(NODES("Down", "Up") "'outages':[{'node':'n2','cause':'standby'}]", "summary",
+                 "n2 has not returned from its shutdown");
+}
+
 #define BESIDE_FAILURE(incident) FAILED("db") CAUSE("db", "db", incident) "'groups':["
 #define SWITCH "'cause':'request','planned':true,'last_failure':''"
 
@@ -559,6 +565,7 @@ int main(void)
         cmocka_unit_test(test_a_forecast_is_no_cause),
         cmocka_unit_test(test_a_seen_crash_is_a_failure),
         cmocka_unit_test(test_an_overlooked_failure_is_urgent_once),
+        cmocka_unit_test(test_a_node_that_was_shut_down_is_not_called_lost),
         cmocka_unit_test(test_an_older_failure_is_no_cause),
         cmocka_unit_test(test_a_later_failure_that_is_over_is_no_cause),
         cmocka_unit_test(test_a_failed_fence_device_gets_its_cleanup),
