@@ -320,7 +320,7 @@ static bool take_shutdown(struct incidents *t, struct incident *i, const struct 
 static int64_t find_unseen_since(struct incidents *t, const struct node *n,
                                  const struct known_node *k)
 {
-    const int64_t own_ms = MIN(t->term.blind_since_ms, t->term.stored_ms);
+    const int64_t own_ms = incidents_blind_since_ms(t);
     json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
     if (!k->is_new_run || json_array_size(gaps) == 0)
         return own_ms;
