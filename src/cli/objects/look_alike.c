@@ -48,8 +48,10 @@ char *name_appearance(const char *name)
     size_t size = strlen(name), used = 0;
     const uint8_t *composed = (const uint8_t *)name;
     _cleanup_free_ uint8_t *copy = NULL;
-    if (!is_normal_latin(composed, size))
-        composed = copy = or_exit(u8_normalize(UNINORM_NFKC, composed, size, NULL, &size));
+    if (!is_normal_latin(composed, size)) {
+        copy = or_exit(u8_normalize(UNINORM_NFKC, composed, size, NULL, &size));
+        composed = copy;
+    }
     char *look = or_exit(malloc(size * 4 + 1));
     ucs4_t c;
     bool is_after_blank = true;
