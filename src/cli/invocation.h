@@ -4,7 +4,7 @@
 
 #include "cli/cli.h"
 
-/* What clusport and clusport-serve do before and after their command. */
+/* clusport and clusport-serve call these before and after their command. */
 
 /* Sets up the signals, the locale and the colors. */
 void invocation_begin(struct cli *cli);

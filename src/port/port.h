@@ -58,7 +58,7 @@ enum port_version { PORT_V1 = 1, PORT_V2 = 2, PORT_CLUSPORT = 3 };
  * and each goes to the first registration that asks for it. */
 enum port_currency { PORT_CURRENT = 1, PORT_STALE = 2 };
 
-/* What a change means to the selection of a registration. */
+/* A verdict says what a change means to the selection of a registration. */
 enum port_verdict { VERDICT_INSIDE, VERDICT_OUTSIDE, VERDICT_ENTERED, VERDICT_LEFT };
 
 struct port {

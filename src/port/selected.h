@@ -28,7 +28,7 @@ void selected_forget_groups(struct selected *s);
 /* Returns whether the object of a record is selected now. */
 bool selected_has(const struct selected *s, const struct change *c);
 
-/* What a change's object was before it. The texts borrow from the change, or from this. */
+/* This is a change's object as it was before. It owns `texts`, and borrows the others. */
 struct former_object {
     const char *name, *group_id, *type_name;
     char *texts[2];

@@ -23,7 +23,7 @@ struct slow_job {
  * Otherwise the job destroys itself, now or later, and the result is -ETIMEDOUT, -ENOMEM, or
  * -ECANCELED if cancel_fd (-1 for none) became readable or hung up. */
 int slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd);
-/* The same, until a time of CLOCK_MONOTONIC. */
+/* Works like slow_job_run(), until a time of CLOCK_MONOTONIC. */
 int slow_job_run_until(struct slow_job *job, int64_t due_ns);
 
 #endif

@@ -10,7 +10,7 @@ char *status_counts(const struct cluster_status *s);
 char *describe_problem(const json_t *problem);
 /* Returns a malloc'ed line, which is empty unless the cluster's messages are silenced. */
 char *describe_silence(const struct cluster_status *s);
-/* Also replaces each note in the rows that this has told by a reference to it. */
+/* Prints the problems. A row's note that one of them has told becomes "see above". */
 void print_status_problems(struct cluster_status *s);
 
 #endif

@@ -26,7 +26,7 @@ struct selection_options {
 
 /* Returns the first of the objects that is not TYPE or TYPE/NAME, or NULL. */
 const char *selection_find_bad_object(const struct selection_options *o);
-/* Refuses such an object. Returns 0 or an exit code. */
+/* Reports such an object as a wrong argument. Returns 0 or an exit code. */
 int selection_check_options(const struct cli *cli, const struct selection_options *o);
 /* Returns the selection, which borrows from `o`, or NULL if no word was given. */
 const CLUSPORT_SELECTION *selection_from_options(struct selection_options *o);
