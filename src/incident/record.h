@@ -2,6 +2,8 @@
 #ifndef INCIDENT_RECORD_H
 #define INCIDENT_RECORD_H
 
+#include <jansson.h>
+
 #include "incident/incident.h"
 #include "incident/spans.h"
 
@@ -255,7 +257,9 @@ static inline bool incident_has_recovered(const struct incident *i)
  * appends the JSON of the incident's note. Both return 0 or -ENOMEM. */
 int incident_encode(const struct incident *i, struct buffer *out);
 int incident_encode_note(const struct incident *i, struct buffer *out);
-/* Returns 0, -EBADMSG or -ENOMEM. */
+/* Masks the passwords that an older release has left in a stored incident. Returns 0 or -ENOMEM. */
+int incident_mask_strings(json_t *value);
+/* Masks in that way too. Returns 0, -EBADMSG or -ENOMEM. */
 int incident_decode_note(const char *json, struct incident **ret);
 /* Adds the fields of incident.began, and those of incident.ended if `has_ended`. Returns 0 or
  * -ENOMEM. */

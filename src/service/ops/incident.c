@@ -159,21 +159,6 @@ static int append_stored_row(const struct model *m, const uint8_t *row, size_t s
                : json_text_append(incident, out);
 }
 
-/* Returns 0 or -ENOMEM. */
-static int mask_incident_strings(json_t *value)
-{
-    for (size_t i = 0; i < json_array_size(value); i++)
-        if (mask_incident_strings(json_array_get(value, i)) < 0)
-            return -ENOMEM;
-    for (void *at = json_object_iter(value); at; at = json_object_iter_next(value, at))
-        if (mask_incident_strings(json_object_iter_value(at)) < 0)
-            return -ENOMEM;
-    if (!json_is_string(value))
-        return 0;
-    _cleanup_free_ char *text = strdup(json_string_value(value));
-    return !text || (secret_mask_message(text) && json_string_set(value, text) < 0) ? -ENOMEM : 0;
-}
-
 /* Masks passwords in the incident that `out` has from the offset on, because an older release may
  * have stored it. Returns 0 or -ENOMEM. */
 static int mask_last_incident(struct buffer *out, size_t offset)
@@ -189,7 +174,7 @@ static int mask_last_incident(struct buffer *out, size_t offset)
     if (r < 0)
         return r == -ENOMEM ? r : 0;
     out->size = offset;
-    return mask_incident_strings(incident) < 0 ? -ENOMEM : json_text_append(incident, out);
+    return incident_mask_strings(incident) < 0 ? -ENOMEM : json_text_append(incident, out);
 }
 
 /* Appends a line for each row that was read, with the present state of open incidents in place of

@@ -5,3 +5,4 @@ test('incident-scenarios', play, args: [play_args, meson.current_source_dir() / 
   suite: 'unit', timeout: 120)
 
 test('incident-account', executable('test_account', 'test_account.c', dependencies: [incident_dep, support_dep]), suite: 'unit')
+test('incident-note', executable('test_note', 'test_note.c', dependencies: [incident_dep, support_dep]), suite: 'unit')
