@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <ctype.h>
 #include <errno.h>
+#include <strings.h>
 
 #include "base/secret_value.h"
 #include "model/internal.h"
@@ -191,6 +192,19 @@ static const char *find_url_at_cut(const char *text, size_t from, size_t *ret_si
     return NULL;
 }
 
+/* Returns whether a value is that of a switch, as in "PasswordAuthentication=no". */
+static bool is_switch_value(const char *value, size_t size)
+{
+    static const char *const words[] = {"yes", "no", "true", "false"};
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+        const size_t length = strlen(words[i]);
+        if (strncasecmp(value, words[i], length) == 0 &&
+            length + strspn(value + length, ",;.:)'\"") >= size)
+            return true;
+    }
+    return false;
+}
+
 /* In a message a password ends with its word, or if it is quoted with its line at the latest. Our
  * own messages ask for "password=VALUE". */
 static const char *find_assigned_password(const char *text, size_t from, size_t *ret_size)
@@ -199,7 +213,8 @@ static const char *find_assigned_password(const char *text, size_t from, size_t 
         *ret_size = MIN(*ret_size, strcspn(found, strchr("'\"{", *found) ? "\r\n" : " \t\r\n"));
         const size_t stars = strspn(found, "*");
         const bool is_masked = stars > 0 && strchr(" \t\r\n,;.&)'\"", found[stars]);
-        if (*ret_size > 0 && !is_masked && strncmp(found, "VALUE", strlen("VALUE")) != 0)
+        if (*ret_size > 0 && !is_masked && !is_switch_value(found, *ret_size) &&
+            strncmp(found, "VALUE", strlen("VALUE")) != 0)
             return found;
         from = (size_t)(found - text);
     }

@@ -111,6 +111,8 @@ static void test_passwords_that_are_not_configured(void **state)
         {0, "-o user=a,password=sesame failed\nb,c", "-o user=a,password=*** failed\nb,c"},
         {0, "password='open sesame' b pass='cdef\nd'", "password=*** b pass=***\nd'"},
         {0, "needs password=VALUE (a pass=***); b", "needs password=VALUE (a pass=***); b"},
+        {0, "PasswordAuthentication=no (bypass=True).", "PasswordAuthentication=no (bypass=True)."},
+        {0, "password=no.one pass=yes1", "password=*** pass=***"},
         {0, "no tcp://db:postgres", "no tcp://db:postgres"},
         {110, "a://b:sesa", "a://***"},
         {110, "a://b:sesa (exit code 1)", "a://*** (exit code 1)"},
