@@ -242,6 +242,14 @@ class Hooks(CommandTest):
             self.assertIn(said, errors)
         self.assertIn("--retry needs --exec", self.refused(2, *watch, "--retry", "1s", "--pipe", "cat"))
 
+    def test_stored_events_get_their_time_for_retries(self):
+        since = str(self.revision())
+        self.make_groups(["asks again", "comes later"])
+        hook = f'echo "$CLUSPORT_NAME" >> {self.log}; [ $(wc -l < {self.log}) -gt 1 ] || exit 75'
+        self.refused(124, "watch", "--since", since, "--filter", "group.added", "--timeout", "0",
+                     "--retry", "1h", "--exec", hook)
+        self.assertEqual(lines_of(self.log), ["asks again", "asks again", "comes later"])
+
     def test_a_hook_can_ask_for_a_retry_at_its_limit(self):
         since = str(self.revision())
         self.make_groups(["hangs once"])
