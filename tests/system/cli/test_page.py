@@ -385,6 +385,25 @@ class Cluster(ClusterInBrowser):
         first = self.browser.wait_for("$('incident-body').querySelector('.facts')?.innerText")
         self.browser.wait_for(f"$('incident-body').querySelector('.facts').innerText !== {json.dumps(first)}")  # its time runs on
 
+    def test_a_missing_incident_is_read_again_only_when_it_exists(self):
+        self.start(groups=[group("web")], resources=[resource("web-r", "web")])
+        self.open("#incident=1")
+        self.browser.wait_for_text("incident-body", "no such incident")
+        self.browser.run("updateOpenIncident(record)")
+        self.assertEqual(sum("id=1" in path for path in self.proxy.paths), 1)
+        self.report_groups(["web"], "Failed", "1")
+        self.browser.wait_for_text("incident-title", "web")
+
+    def test_a_node_is_found_beside_a_group_with_its_name(self):
+        """Pacemaker names the connection to a remote node like that node."""
+        self.start(groups=[group("node2")], resources=[resource("node2-r", "node2")])
+        self.open()
+        self.causes = {"2": {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "2", "key": "loss"}}
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        self.browser.wait_for_text("incident-list", "node is down")
+        self.browser.run("location.hash = 'search=node2'; followAddress()")
+        self.assertIn("node is down", self.browser.text("incident-list"))
+
     def test_a_planned_stop_is_not_red(self):
         self.start(groups=[group("web", owner="2")], resources=[resource("web-r", "web", node="2")])
         self.open()

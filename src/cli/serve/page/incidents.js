@@ -46,12 +46,13 @@ function incidentElement(i) {
         element("span", "name", whyOf(i))));
 }
 
-/* The whole name of a group selects its incidents, as in `clusport history`. Any other search finds words. */
+/* The whole name of a group selects its incidents, as in `clusport history`. Any other search finds words, and so does
+ * a name that a node has too, such as that of a remote node. */
 function searchIncidents({status, incidents, outages}) {
     const isSought = name => name.toUpperCase() === view.search.toUpperCase();
     const group = status.groups.find(g => isSought(g.name));
     const own = incidents.filter(i => i.group_id === group?.id || isSought(i.group));
-    if (group || own.length)
+    if ((group || own.length) && !status.nodes.some(n => isSought(n.name)))
         return own;
     const wantedGroups = new Set(status.resources.filter(r => isWanted(r.name)).map(r => r.group));
     return [...incidents, ...outages]
@@ -159,7 +160,7 @@ function incidentBody({incident: i, related, successor, earlier, later}) {
 async function readWithRelated(kind, id) {
     const [incident] = /^[1-9]\d*$/.test(id) ? (await readIncidents(kind, {id})).incidents : [];
     if (!incident)
-        throw new Error(`The cluster has no such ${kind}. It keeps the newest 10,000.`);
+        return {error: `The cluster has no such ${kind}. It keeps the newest 10,000.`, isMissing: true};
     const around = (from, to, more) =>
         readIncidents("incident", {since: timeParameter(from), until: timeParameter(Math.min(to, now() + MINUTE)), steps: 0, ...more})
             .then(answer => answer.incidents);
@@ -188,12 +189,13 @@ async function updateOpenIncident(record) {
     const id = parameters.get(kind);
     if (opened?.kind !== kind || opened.id !== id)
         opened = {kind, id};
-    const mine = opened, newest = record?.incidents[kind].get(Number(id)) ?? mine.incident;
-    if (!mine.isReading && (!mine.incident?.ended || newest.ended !== mine.incident.ended)) {
+    const mine = opened, recorded = record?.incidents[kind].get(Number(id));
+    const mayHaveChanged = mine.isMissing ? recorded : !mine.incident?.ended || (recorded && recorded.ended !== mine.incident.ended);
+    if (!mine.isReading && mayHaveChanged) {
         mine.isReading = true;
         showOpenIncident(record);
         const result = await readWithRelated(kind, id).catch(error => ({error: error.message}));
-        Object.assign(mine, {error: null, isReading: false}, result);
+        Object.assign(mine, {error: null, isMissing: false, isReading: false}, result);
     }
     showOpenIncident(record);
 }
