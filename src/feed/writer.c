@@ -310,6 +310,12 @@ static void move_feed_head(struct feed_writer *w, struct feed_end end)
 {
     if (!end.bits)
         return;
+    /* The readers of a private feed wait without a limit. They must pass the changes that they
+     * skip before those overrun them, or they would report a loss. */
+    const uint64_t head = atomic_load_explicit(&w->page->head, memory_order_relaxed);
+    const uint64_t quarter = w->ring_size / 4;
+    if (w->private_feed && head / quarter != end.position / quarter)
+        end.bits = UINT32_MAX;
     atomic_store_explicit(&w->page->head_revision, end.revision, memory_order_release);
     atomic_store_explicit(&w->page->head, end.position, memory_order_release);
     signal_all_wake_words(w, end.bits);

@@ -95,6 +95,18 @@ static void test_the_end_of_a_transaction_wakes_for_its_earlier_kinds(_unused_ v
     expect_woken(&t);
 }
 
+/* A reader that slept on would be overrun, and in the end report changes of other kinds as lost. */
+static void test_other_kinds_wake_a_reader_before_they_overrun_it(_unused_ void **state)
+{
+    struct waiting_thread t;
+    assert_int_equal(feed_create_private(RING, NULL, &writer, &feed), 0);
+    start_waiting(&t);
+    await_sleep(&t);
+    for (uint64_t revision = 1; revision <= 4; revision++)
+        publish(revision, CHANGE_GROUP_STATE, RING / 8);
+    expect_woken(&t);
+}
+
 struct counting_supply {
     struct feed_supply supply;
     int result; /* of attend(); with 0 it waits for an interrupt first */
@@ -198,6 +210,7 @@ int main(void)
         cmocka_unit_test_teardown(test_each_reason_ends_a_wait_on_a_private_feed, tear_down),
         cmocka_unit_test_teardown(test_the_end_of_a_transaction_wakes_for_its_earlier_kinds,
                                   tear_down),
+        cmocka_unit_test_teardown(test_other_kinds_wake_a_reader_before_they_overrun_it, tear_down),
         cmocka_unit_test_teardown(test_a_supply_publishes_for_the_threads_that_do_not_attend,
                                   tear_down),
         cmocka_unit_test_teardown(test_a_single_thread_attends_and_leaves_silently, tear_down),
