@@ -13,7 +13,9 @@
  * Programs end their loop by closing the cluster handle, so that wait is limited. Only waiting
  * counts: a program that is slow to read loses nothing while the service answers. */
 
-#define CLUSTER_CLOSE_WAIT_MS 2000
+/* The examples of release 1.7 close the port two seconds after the cluster handle, and take the
+ * report of a loss for an error. So it must come later. */
+#define CLUSTER_CLOSE_WAIT_MS 3000
 
 /* One attempt to get the complete feed of the current service. */
 struct feed_attempt {

@@ -498,7 +498,7 @@ static void test_slow_reader_loses_nothing_after_the_close(void **state)
     remove_group(make_group(L"On disk"));
     change_values();
     assert_true(CloseCluster(own_cluster));
-    assert_int_equal(take_event(idle, 2100), WAIT_TIMEOUT);
+    assert_int_equal(take_event(idle, 3100), WAIT_TIMEOUT);
     expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"On disk");
     expect_event(port, CLOSE, 1, L"testcluster");
     assert_true(CloseClusterNotifyPort(port));
