@@ -245,12 +245,13 @@ static int verb_status(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, error, "cannot read the status");
     if (!s)
         return EXIT_ERROR;
-    if (!cli->json && (argc < 2 || strcasecmp(argv[1], CORE_GROUP) != 0))
+    /* An empty name, as from an unset variable, selects everything. */
+    const char *only = argc == 2 && *argv[1] ? argv[1] : NULL;
+    if (!cli->json && (!only || strcasecmp(only, CORE_GROUP) != 0))
         hide_empty_core_group(s);
-    if (argc == 2 && filter_status(s, argv[1]) == 0)
-        return cli_fail(cli, 0, "there is no group, resource, node or network '%s'", argv[1]);
-    exit_code = cli->json ? print_status_json(cli, s)
-                          : print_status_text(cli, s, argc == 2 ? argv[1] : NULL);
+    if (only && filter_status(s, only) == 0)
+        return cli_fail(cli, 0, "there is no group, resource, node or network '%s'", only);
+    exit_code = cli->json ? print_status_json(cli, s) : print_status_text(cli, s, only);
     return connected == EXIT_DONE ? exit_code : EXIT_ERROR;
 }
 

@@ -173,6 +173,7 @@ class CommandLine(CommandTest):
         self.assertEqual([r["name"] for r in part["groups"] + part["resources"]], [self.group, "status-r"])
         self.assertEqual(part["nodes"], [])
         self.refused(1, "status", "no such thing")
+        self.assertEqual(self.json("status", "")["resources"], status["resources"])
 
     def test_long_names(self):
         group, resource = "g" * 256, "r" * 256
