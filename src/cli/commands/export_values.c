@@ -60,9 +60,12 @@ static bool is_empty_value(const struct listed_property *p)
 /* Returns whether a command can set the property, and names it on standard error if not. */
 static bool check_settable(struct cli *cli, const char *owner, const struct listed_property *p)
 {
-    if (p->format == CLUSPROP_FORMAT_BINARY)
-        cli_note(cli, "left out of '%s': %s, which is binary", owner, p->name);
-    return p->format != CLUSPROP_FORMAT_BINARY;
+    const char *obstacle = p->format == CLUSPROP_FORMAT_BINARY ? "is binary"
+                           : strchr(p->name, '=')              ? "has '=' in its name"
+                                                               : NULL;
+    if (obstacle)
+        cli_note(cli, "left out of '%s': %s, which %s", owner, p->name, obstacle);
+    return !obstacle;
 }
 
 /* Returns whether the test accepts the value, or an item of a list. */

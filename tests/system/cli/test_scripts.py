@@ -136,6 +136,18 @@ class Export(CliTest):
         self.assertEqual(set(self.show("app")["properties"]),
                          {"--save", "--dry", "--safe", "--type", "--reason"})
 
+    def test_a_name_that_no_command_can_set_is_left_out(self):
+        self.new_service().start()
+        self.do("group create web", f"resource create app --group web {DUMMY} fake=kept")
+        key = f"Resources\\{self.show('app')['id']}\\Parameters"
+        for name in "fake=x", "=y":
+            self.done("registry", "set", key, name, "1")
+        export = run("export")
+        self.assertIn("left out of 'app': fake=x, which has '=' in its name", export.stderr)
+        self.new_service().start()
+        run_shell(input=export.stdout, check=True)
+        self.assertEqual(self.show("app")["properties"], {"fake": "kept"})
+
     def shop(self):
         self.new_service().start()
         self.do("group create db", "group create web", "group set web Priority=3000", "group depend web db",
