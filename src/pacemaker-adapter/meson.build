@@ -82,6 +82,7 @@ if has_adapter
     'report/fail_counts.c',
     'report/first_probes.c',
     'report/history.c',
+    'report/holds.c',
     'report/instance.c',
     'report/networks.c',
     'report/objects.c',
