@@ -126,8 +126,9 @@ static struct transition *read_transition(const struct scheduler_job *job, int s
 static void on_scheduler_exited(GPid pid, gint status, gpointer context)
 {
     struct scheduler_job *job = context;
-    struct scheduler_result result = {.transition =
-                                          job->done ? read_transition(job, status) : NULL};
+    struct scheduler_result result = {.transition = job->done ? read_transition(job, status) : NULL,
+                                      .was_killed =
+                                          WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL};
     g_spawn_close_pid(pid);
     if (result.transition && !job->explains)
         result.after = read_scheduler_file(job, FILE_OUTPUT, status);

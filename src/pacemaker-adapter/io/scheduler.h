@@ -22,8 +22,9 @@ struct scheduler_options {
  * setting its field to NULL. */
 struct scheduler_result {
     struct transition *transition;
-    xmlDoc *after; /* the CIB when each action has succeeded */
-    bool is_idle;  /* the answer to scheduler_ask_controller() */
+    xmlDoc *after;   /* the CIB when each action has succeeded */
+    bool is_idle;    /* the answer to scheduler_ask_controller() */
+    bool was_killed; /* the scheduler has run out of time or memory */
 };
 
 struct scheduler_job;

@@ -2,12 +2,14 @@
 #include "pacemaker-adapter/request/preview.h"
 
 #include "base/error.h"
+#include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/io/scheduler.h"
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
+#include "pacemaker-adapter/preview/reach.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
 #include "pacemaker-adapter/preview/unprobed.h"
 #include "pacemaker-adapter/risk/agents.h"
@@ -17,6 +19,7 @@
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
 #define MAX_PREVIEWS 64        /* with those that wait */
 #define SCHEDULER_LIMIT_MS 30000
+#define HANG_MEMORY_MS 10000 /* from the preview of a command to its request */
 #define MAX_TRANSITIONS 4
 
 /* Each phase but the first waits for the scheduler. Most previews need it once.
@@ -40,6 +43,7 @@ struct preview {
     json_t *in;   /* the request that is previewed */
     json_t *with; /* the requests that follow it at once, or NULL */
     json_t *then; /* the request that follows when that has settled, or NULL */
+    bool seeks_old_data;
     enum preview_phase phase;
     unsigned transitions; /* runs of the scheduler since SETTLING or BASELINE began */
     struct plan plan;
@@ -58,7 +62,8 @@ struct preview_runner {
     const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
     struct report_output *output;
-    GQueue previews; /* the oldest first; the first ones run */
+    GQueue previews;        /* the oldest first; the first ones run */
+    int64_t hangs_until_ms; /* until then the scheduler counts as hung */
 };
 
 static gboolean on_preview_due(gpointer context);
@@ -123,6 +128,12 @@ static void give_up_preview(struct preview *v)
                    "Pacemaker's scheduler gave no answer; 'crm_simulate --live-check --simulate' "
                    "may say why",
                    NULL);
+}
+
+/* A request waits for its guard, so that must not wait for a scheduler that has just hung. */
+static bool has_scheduler_just_hung(const struct preview_runner *runner)
+{
+    return adapter_now_ms() < runner->hangs_until_ms;
 }
 
 /* Returns whether the plan has an error, which is then the answer. */
@@ -276,6 +287,8 @@ static gboolean on_preview_due(gpointer context)
         return G_SOURCE_REMOVE;
     if (v->before)
         plan_next_part(v);
+    else if (v->seeks_old_data && has_scheduler_just_hung(v->runner))
+        give_up_preview(v);
     else
         plan_first_part(v);
     return G_SOURCE_REMOVE;
@@ -326,6 +339,8 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
     struct preview *v = context;
     v->job = NULL;
     v->copy = TAKE_PTR(result->after);
+    if (result->was_killed)
+        v->runner->hangs_until_ms = adapter_now_ms() + HANG_MEMORY_MS;
     if (!has_real_snapshot(v))
         return;
     if (!v->copy) {
@@ -355,15 +370,23 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
 
 /* ---- from the other parts ---- */
 
+static bool may_reach_replica(const struct cluster_snapshot *snapshot, const json_t *in)
+{
+    return json_object_get(in, "with") || json_object_get(in, "then") ||
+           reach_includes_replica(snapshot, json_object_get(in, "of"));
+}
+
 /* Most requests must wait for neither the scheduler nor other previews, if only the service's guard
  * asks about them. */
 static bool seeks_old_data_in_vain(const struct preview_runner *runner, const json_t *in)
 {
-    if (!json_is_true(json_object_get(in, "seeks_old_data")))
-        return false;
+    const struct cluster_snapshot *real = runner->snapshot;
     cib_connection_update(runner->connection);
-    return runner->snapshot->tree && json_object_size(runner->snapshot->lagging) == 0 &&
-           !standby_is_any_old(runner->snapshot->state);
+    if (!real->tree)
+        return false;
+    const bool has_old_data =
+        json_object_size(real->lagging) > 0 || standby_is_any_old(real->state);
+    return !has_old_data || !may_reach_replica(real, in);
 }
 
 void preview_runner_handle(struct preview_runner *runner, const json_t *in)
@@ -371,14 +394,19 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
     const int64_t number = json_integer_value(json_object_get(in, "request"));
     const json_t *of = json_object_get(in, "of");
     json_t *then = json_object_get(in, "then");
+    const bool seeks_old_data = json_is_true(json_object_get(in, "seeks_old_data"));
     if (!json_is_object(of)) {
         report_preview(runner, number, ERR_INVALID_PARAMETER, "the preview names no request", NULL,
                        0);
         return;
     }
-    if (seeks_old_data_in_vain(runner, in)) {
+    if (seeks_old_data && seeks_old_data_in_vain(runner, in)) {
         report_preview(runner, number, ERR_SUCCESS, NULL, json_must(json_pack("{s:[]}", "actions")),
                        0);
+        return;
+    }
+    if (seeks_old_data && has_scheduler_just_hung(runner)) {
+        report_preview(runner, number, ERR_CAN_NOT_COMPLETE, NULL, NULL, 0);
         return;
     }
     if (runner->previews.length == MAX_PREVIEWS) {
@@ -390,6 +418,7 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
     *v = (struct preview){.runner = runner,
                           .number = number,
                           .in = json_must(json_deep_copy(of)),
+                          .seeks_old_data = seeks_old_data,
                           .cleanups = json_must(json_array()),
                           .with = json_incref(json_object_get(in, "with")),
                           .then = json_incref(then)};

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: MIT */
+#include <unistd.h>
+
+#include "pacemaker-adapter/adapter.h"
 #include "requests_fixture.h"
 
 /* Tests previews with Pacemaker's scheduler. tests/cluster/test_preview.py compares them with what real nodes do. */
@@ -220,6 +223,70 @@ static void guard_waits_for_the_scheduler_only_beside_old_data(void **state)
     assert_int_equal(json_array_size(json_object_get(c->result, "actions")), 3);
 }
 
+static void start_with_lagging_replica(struct cluster *c, const char *constraints)
+{
+    cluster_start_with(c, REPLICAS("linbit", "drbd") APP DUMMY("ip", ""), constraints);
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node1 --name master-db --update 9999");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+}
+
+/* Asks as the service's guard does, while a script stands in for the scheduler. */
+static uint32_t ask_guard_with_scheduler(struct cluster *c, const char *script, const char *request)
+{
+    g_autofree char *path = g_strdup(getenv("PATH"));
+    g_autofree char *program = g_build_filename(c->folder, "crm_simulate", NULL);
+    g_autofree char *text = g_strconcat("#!/bin/sh\n", script, NULL);
+    assert_true(g_file_set_contents_full(program, text, -1, 0, 0755, NULL));
+    setenv("PATH", c->folder, 1);
+    const uint32_t code =
+        cluster_request(c, "'command':'preview','seeks_old_data':true,'of':{%s}", request);
+    setenv("PATH", path, 1);
+    assert_int_equal(unlink(program), 0);
+    return code;
+}
+
+static void guard_needs_no_scheduler_for_what_is_tied_to_no_replica(void **state)
+{
+#define RESTART(id) "'command':'restart','objects':['" id "']"
+#define IP_WITH_ALL "<rsc_colocation id='with' rsc='ip' with-rsc='all' score='5'/>"
+    static const struct {
+        const char *constraints, *request;
+        uint32_t code;
+    } cases[] = {
+        {IP_WITH_ALL, RESTART("app"), ERR_SUCCESS},
+        {IP_WITH_ALL, "'command':'move','group':'group:app'", ERR_SUCCESS},
+        {IP_WITH_ALL, RESTART("ip"), ERR_CAN_NOT_COMPLETE},
+        {IP_WITH_ALL, "'command':'cleanup','object':'db@node2'", ERR_CAN_NOT_COMPLETE},
+        {IP_WITH_ALL, DRAIN_2, ERR_CAN_NOT_COMPLETE},
+        {IP_WITH_ALL "<rsc_order id='order' first='app' then='ip'/>", RESTART("app"),
+         ERR_CAN_NOT_COMPLETE},
+    };
+    struct cluster *c = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        if (i == 0 || strcmp(cases[i].constraints, cases[i - 1].constraints) != 0)
+            start_with_lagging_replica(c, cases[i].constraints);
+        assert_int_equal(ask_guard_with_scheduler(c, "exit 1", cases[i].request), cases[i].code);
+    }
+}
+
+static void guard_does_not_wait_again_for_a_scheduler_that_has_hung(void **state)
+{
+    struct cluster *c = *state;
+    start_with_lagging_replica(c, "");
+    assert_int_equal(ask_guard_with_scheduler(c, "exit 1", DRAIN_2), ERR_CAN_NOT_COMPLETE);
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
+
+    adapter_set_clock(g_get_real_time() / 1000);
+    assert_int_equal(ask_guard_with_scheduler(c, "kill -KILL $$", DRAIN_2), ERR_CAN_NOT_COMPLETE);
+    EXPECT(ERR_CAN_NOT_COMPLETE, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','of':{%s}", DRAIN_2);
+    adapter_set_clock(adapter_now_ms() + 10000);
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
+    adapter_set_clock(0);
+}
+
 /* Leaves node1 drained and no primary. node2 is about to be promoted, and node3 lags. */
 static void begin_switchover(struct cluster *c, bool has_primary_failed)
 {
@@ -381,6 +448,8 @@ int main(void)
         CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(a_drain_to_a_node_promotes_old_data_on_its_way),
         CLUSTER_TEST(guard_waits_for_the_scheduler_only_beside_old_data),
+        CLUSTER_TEST(guard_needs_no_scheduler_for_what_is_tied_to_no_replica),
+        CLUSTER_TEST(guard_does_not_wait_again_for_a_scheduler_that_has_hung),
         CLUSTER_TEST(a_drain_during_a_switchover_does_not_ask_for_old_data),
         CLUSTER_TEST(a_drain_does_not_hide_a_known_lag),
         CLUSTER_TEST(a_drain_during_a_failover_is_not_judged),
