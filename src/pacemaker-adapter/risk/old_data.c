@@ -257,7 +257,8 @@ struct standby old_data_judge(const struct cluster_snapshot *snapshot, const cha
 {
     const struct standby now = standby_judge(snapshot->state, primitive, node);
     const json_t *known = json_object_get(snapshot->lagging, primitive);
-    if (standby_is_old(now) || !json_object_get(json_object_get(known, "behind"), node))
+    if (standby_is_old(now) || now.data == STANDBY_CURRENT ||
+        !json_object_get(json_object_get(known, "behind"), node))
         return now;
     return (struct standby){STANDBY_BEHIND, "it was behind before the last drain or move, and a "
                                             "recovery may show only after 'clusport node resume'"};

@@ -334,6 +334,25 @@ static void a_drain_does_not_hide_a_known_lag(void **state)
     expect_preview(c, DRAIN_2, SWITCH_TO_3);
 }
 
+static void a_standby_can_catch_up_while_a_peer_leaves(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c,
+                       "<clone id='all'>" PROMOTABLE
+                       "<primitive id='db' class='ocf' provider='heartbeat' type='pgsql'>"
+                       "<operations><op id='m' name='monitor' interval='5s' role='Master'/>"
+                       "</operations></primitive></clone>",
+                       "");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 1000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 100");
+    cluster_run(c, "crm_attribute --node node3 --name db-data-status --update DISCONNECT");
+    cluster_run(c, "crm_attribute --node node1 --name standby --update on");
+    expect_preview(c, DRAIN_2, "stop all/db@node1 node1>, " SWITCH_TO_3 "!");
+    cluster_run(c, "crm_attribute --node node3 --name db-data-status --update 'STREAMING|SYNC'");
+    expect_preview(c, DRAIN_2, "stop all/db@node1 node1>, " SWITCH_TO_3);
+}
+
 static void a_drain_during_a_failover_is_not_judged(void **state)
 {
     struct cluster *c = *state;
@@ -452,6 +471,7 @@ int main(void)
         CLUSTER_TEST(guard_does_not_wait_again_for_a_scheduler_that_has_hung),
         CLUSTER_TEST(a_drain_during_a_switchover_does_not_ask_for_old_data),
         CLUSTER_TEST(a_drain_does_not_hide_a_known_lag),
+        CLUSTER_TEST(a_standby_can_catch_up_while_a_peer_leaves),
         CLUSTER_TEST(a_drain_during_a_failover_is_not_judged),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
