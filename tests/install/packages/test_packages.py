@@ -123,6 +123,7 @@ class Packages(CliTest):
 
         install(NEW)
         self.assertNotEqual(shell("systemctl show --property=MainPID --value clusportd"), service, "not restarted")
+        shell("systemctl is-active clusportd.socket")
         self.assertEqual(shell("pgrep -x sleep"), pid, "the upgrade restarted the application")
         self.check_data()
         shell("clusport resource create after --group g --type ocf:heartbeat:Dummy; clusport resource online after --wait")
