@@ -82,6 +82,7 @@ class Watch(Iterator[Event]):
         self._port_fd: tuple[int, ...] = ()  # a copy, because the library closes its own in a forked child
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
+        self._answer, self._asked = POINTER(_api.Events)(), 0  # it outlasts an interrupted _fetch()
         self._fetched: deque[Event] = deque()  # the program has not got these yet
         self._first_fetch = self._last_fetch = 0.0  # when the first and the last of them came
         self._awaits_snapshot = False  # the program has not got all of it, even if it is empty
@@ -206,6 +207,7 @@ class Watch(Iterator[Event]):
                 port, self._port = self._port, 0
                 if port:
                     lib.CloseClusterNotifyPort(port)
+                    lib.LocalFree(self._answer)
                 self._close_files()
             finally:
                 self._reader.release()
@@ -227,23 +229,27 @@ class Watch(Iterator[Event]):
 
     def _fetch(self, only_urgent: bool = False) -> bool:
         """Returns whether the port had events. An urgent notice comes ahead of unread events, and
-        so of the fetched ones."""
-        count, pointer = 0 if only_urgent else _FETCH_COUNT, POINTER(_api.Events)()
-        if check_code(lib.ClusportGetEvents(self._port, 0, count, byref(pointer)), "cannot continue watching", _api.WAIT_TIMEOUT):
-            return False
-        try:
-            found = pointer.contents
-            if found.history:
-                self._port_position = Position(found.revision, found.history.decode())
-            lines = string_at(found.data, found.data_size).split(b"\n")
-            table = Table(lines, found.count, self._port_position if count else self.position)
-        finally:
-            lib.LocalFree(pointer)
+        so of the fetched ones. After an exception such as KeyboardInterrupt, the next call
+        continues with the same answer, because the port no longer has its events."""
+        answer = self._answer
+        if not answer:
+            self._asked = 0 if only_urgent else _FETCH_COUNT
+            code = lib.ClusportGetEvents(self._port, 0, self._asked, byref(answer))
+            if check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT):
+                return False
+        found = answer.contents
+        if found.history:
+            self._port_position = Position(found.revision, found.history.decode())
+        lines = string_at(found.data, found.data_size).split(b"\n")
+        table = Table(lines, found.count, self._port_position if self._asked else self.position)
         self._last_fetch = monotonic()
         if not self._fetched:
             self._first_fetch, self._has_notice = self._last_fetch, False
         self._has_notice |= table.is_notice()
-        (self._fetched.extend if count else self._fetched.extendleft)(table.events())
+        add = self._fetched.extend if self._asked else self._fetched.extendleft
+        events, self._answer = table.events(), POINTER(_api.Events)()
+        add(events)
+        lib.LocalFree(answer)
         return True
 
     def _take(self, count: int) -> list[Event]:

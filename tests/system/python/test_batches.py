@@ -116,6 +116,13 @@ class Batches(CliTest):
             with mock.patch.object(events, "_fetch", fetch):
                 self.assertEqual(values([next(events), *stolen]), [3, 2])
 
+    def test_a_loop_continues_after_ctrl_c_without_a_gap(self):
+        self.change(1, 2, 3)
+        events = self.watch(since=self.beginning, timeout=0)
+        with mock.patch("clusport._watch.Table", side_effect=KeyboardInterrupt):
+            self.assertRaises(KeyboardInterrupt, next, events)
+        self.assertEqual(values(events), [1, 2, 3])
+
     def test_stale_comes_ahead_of_fetched_events(self):
         events, other = self.watch("registry.value,port.*"), self.watch("port.*")
         self.assertEqual(values([next(events), next(other)]), ["port.current"] * 2)
