@@ -30,8 +30,9 @@ def _describe(cluster: int, type: str) -> dict[str, Any]:
 
 
 def _is_meant_for_account(name: str) -> bool:
-    return bool(ACCOUNT.fullmatch(name) or difflib.get_close_matches(name.lower(), ["username"],
-                                                                     cutoff=0.8))
+    """A longer name, such as ClusterName or DbUserName, is no slip of the pen for UserName."""
+    is_similar = difflib.get_close_matches(name.lower(), ["username"], cutoff=0.8)
+    return bool(ACCOUNT.fullmatch(name) or (is_similar and len(name) <= len("username") + 1))
 
 
 def _refuse_wrong_account(type: str, account: str, name: str,
