@@ -178,7 +178,8 @@ def send_mail(recipient: str, everybody: List[str], lines: List[str], severity: 
 
 class AppriseWitness:
     """Apprise says only whether it has succeeded. This collects what tells an outage from a
-    refusal: its HTTP answers, and the exceptions that it handles while it logs."""
+    refusal: its HTTP answers, the deliveries that it logs, and the exceptions that it handles
+    while it warns."""
 
     def __init__(self) -> None:
         import importlib
@@ -187,20 +188,29 @@ class AppriseWitness:
 
         self.log = io.StringIO()
         self.answers: List[Any] = []
-        self.is_unreachable = False
+        self.has_asked = self.has_sent = self.is_unreachable = False
         handler = logging.StreamHandler(self.log)
-        handler.addFilter(self.note_exception)
-        logging.basicConfig(handlers=[handler], level=logging.WARNING, format="%(message)s")
+        handler.addFilter(self.note_record)
+        logging.basicConfig(handlers=[handler], level=logging.INFO, format="%(message)s")
         session = importlib.import_module("requests").Session
         send = session.send
 
         def send_and_note(*arguments: Any, **options: Any) -> Any:
+            # Apprise waits only 4 s. If each target got longer, the last might never have its turn.
+            limits = options.get("timeout")
+            if not self.has_asked and isinstance(limits, tuple):
+                options["timeout"] = limits[0], max(limits[1], ANSWER_S)
+            self.has_asked = True
             answer = send(*arguments, **options)
             self.answers.append(answer)
             return answer
         session.send = send_and_note
 
-    def note_exception(self, _: Any) -> bool:
+    def note_record(self, record: Any) -> bool:
+        """Returns whether it belongs in the log."""
+        if record.levelname == "INFO":
+            self.has_sent |= str(record.msg).startswith("Sent ")
+            return False
         error = sys.exc_info()[1]  # those of requests and smtplib are OSErrors too
         is_refusal = getattr(error, "smtp_code", 0) >= 500 or hasattr(error, "recipients")
         self.is_unreachable |= isinstance(error, OSError) and not is_refusal
@@ -210,7 +220,7 @@ class AppriseWitness:
         """A URL can have several targets. The trouble of one is no outage, or the others would
         get this message again and again, and no later one."""
         error = f"{name} has not accepted the message{describe_reason(self.log.getvalue(), url)}"
-        if any(answer.status_code < 300 for answer in self.answers):
+        if self.has_sent or any(answer.status_code < 300 for answer in self.answers):
             return Result(error, True)
         if self.is_unreachable or not self.answers:
             return Result(error, not self.is_unreachable)
@@ -232,7 +242,6 @@ def send_with_apprise(url: str, lines: List[str], severity: str, title: str) -> 
     service, kind = services[0], str(services[0].service_name).lower()
     if kind in PAGERS and severity in ("ok", "info"):
         return Result()
-    service.socket_read_timeout = max(service.socket_read_timeout, ANSWER_S)  # it would be 4 s
     if kind == SPLUNK:  # an alarm with the id of an open incident would page nobody
         service.entity_id += f"/{uuid.uuid4().hex[:12]}"
 

@@ -32,6 +32,12 @@ real, mock, sys.argv = requests.Session.request, sys.argv[1], sys.argv[2:]
 requests.Session.request = lambda self, method, url, **options: real(self, method, mock, **options)
 sys.path.insert(0, os.path.dirname(sys.argv[0]))
 runpy.run_path(sys.argv[0], run_name="__main__")"""
+# This runs a program, and prints for each request how long it would wait for the answer.
+TELLS_TIME_LIMITS = """import os, requests, runpy, sys
+real, sys.argv = requests.Session.send, sys.argv[1:]
+requests.Session.send = lambda *given, **options: print(options["timeout"][1]) or real(*given, **options)
+sys.path.insert(0, os.path.dirname(sys.argv[0]))
+runpy.run_path(sys.argv[0], run_name="__main__")"""
 
 
 def try_to_deliver(*attempt, program=(), folders=()):
@@ -46,12 +52,15 @@ def deliver(*attempt, **options):
 
 
 class MailHandler(socketserver.StreamRequestHandler):
-    """Answers one command with the server's code."""
+    """Answers one command, or the "text" of a mail, with the server's code."""
 
     def handle(self):
         self.wfile.write(b"220 ready\r\n")
         for line in self.rfile:
-            code = self.server.code if line.lower().startswith(self.server.command) else 250
+            if line.lower() == b"data\r\n":
+                self.wfile.write(b"354 go on\r\n")
+                line = b"text" + b"".join(iter(self.rfile.readline, b".\r\n"))
+            code = self.server.code if re.match(self.server.command, line.lower(), re.S) else 250
             self.wfile.write(b"%d said\r\n" % code)
 
 
@@ -123,6 +132,17 @@ class Receivers(unittest.TestCase):
         for server.command, server.code, is_refusal in ((b"mail", 451, False), (b"mail", 552, True),
                                                         (b"rcpt", 550, True), (b"rcpt", 452, True)):
             self.assertEqual(self.judge("apprise", url), [is_refusal, 0])
+        server.command, server.code = b"text.*full@", 452
+        self.assertEqual(self.judge("apprise", url + ",full@example.org"), [True, 0])
+
+    def test_slow_targets_of_apprise_leave_time_for_the_last(self):
+        need("apprise")
+        url = self.receiver.url.replace("http", "ntfy", 1) + "/a/b/c?mode=private"
+        *limits, _ = subprocess.run(
+            ["/usr/bin/python3", "-Bc", TELLS_TIME_LIMITS, NOTIFY, "webhook", "--attempt"], check=True,
+            input=json.dumps(["apprise", url, [], [SUBJECT]]), stdout=subprocess.PIPE, text=True,
+            timeout=LIMIT, env=notify_environment(os.environ)).stdout.splitlines()
+        self.assertEqual(list(map(float, limits)), [15, 4, 4])
 
     def test_one_busy_target_of_apprise_does_not_hold_up_the_others(self):
         need("apprise")
