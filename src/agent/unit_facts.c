@@ -219,24 +219,40 @@ static bool does_failure_count(const json_t *units, const json_t *part)
             unit_number(part, WENT_DOWN) > unit_number(json_array_get(units, 0), BEGAN_TO_START));
 }
 
+static bool is_counted_failure(const json_t *units, const json_t *part)
+{
+    return is_failed_part(part) && does_failure_count(units, part);
+}
+
+const char *units_find_failed_part(const json_t *units)
+{
+    for (size_t i = 1; i < json_array_size(units); i++)
+        if (is_counted_failure(units, json_array_get(units, i)))
+            return json_text_field(json_array_get(units, i), "name");
+    return NULL;
+}
+
+/* A part that has not come up must not keep the running ones down, as each restart would. */
 const char *units_find_ended_part(const json_t *units, const char *seen)
 {
     const json_t *first = json_array_get(units, 0);
     json_int_t ended_us = unit_number(first, BECAME_ACTIVE);
+    const bool has_running_part = units_have_running_part(units);
     const char *ended = seen;
 
     if (unit_number(first, "Job") != 0) /* the parts may be stopping with it */
         return NULL;
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *part = json_array_get(units, i);
-        if (is_failed_part(part) && does_failure_count(units, part))
+        const bool has_run = unit_number(part, LEFT_ACTIVE) > unit_number(first, BEGAN_TO_START);
+        if (is_counted_failure(units, part) && (has_run || !has_running_part))
             return json_text_field(part, "name");
         if (is_lasting_part(units, part) && unit_number(part, LEFT_ACTIVE) > ended_us) {
             ended_us = unit_number(part, LEFT_ACTIVE);
             ended = json_text_field(part, "name");
         }
     }
-    return units_have_running_part(units) ? NULL : ended;
+    return has_running_part ? NULL : ended;
 }
 
 bool unit_awaits_restart_after_failure(const json_t *unit)

@@ -32,8 +32,11 @@ const char *units_find_only_part(const json_t *units);
 extern const struct unit_query unit_query_wrapper;
 /* Returns the name of an active part that is meant to keep running, or else NULL. */
 const char *units_find_serving_part(const json_t *units);
-/* Returns the name of a part that has failed since the first unit's start. If no part runs, it also
- * returns the one that has ended last since then, or else `seen`, which may be NULL. PRE:
+/* Returns the name of a failed part that the first unit wants, or of a server that has failed since
+ * that unit's start, or else NULL. */
+const char *units_find_failed_part(const json_t *units);
+/* Returns such a part if it has run since that start. If no part runs, it returns any such part, or
+ * the one that has ended last since then, or else `seen`, which may be NULL. PRE:
  * units_hide_crash(). */
 const char *units_find_ended_part(const json_t *units, const char *seen);
 bool unit_awaits_restart_after_failure(const json_t *unit);
