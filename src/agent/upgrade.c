@@ -77,9 +77,25 @@ static const char *find_package_file(const char *package, const char *kind, char
     return ret;
 }
 
+/* systemctl has the name after the verb, and service and invoke-rc.d have it before. */
+static bool does_package_stop(const char *package, const char *name, int length)
+{
+    static const char *const kinds[] = {"prerm", "preinst", "postinst"};
+    char path[PATH_MAX], after[NAME_MAX + 16], before[NAME_MAX + 16];
+
+    snprintf(after, sizeof(after), "stop %.*s", length, name);
+    snprintf(before, sizeof(before), "%.*s stop", length, name);
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+        find_package_file(package, kinds[i], path);
+        if (does_file_have_word(path, after) || does_file_have_word(path, before))
+            return true;
+    }
+    return false;
+}
+
 /* The package of a server need not have the unit's file: postgresql-15 stops postgresql@15-main,
  * whose template is in postgresql-common. So a package also owns a unit after which it is named, or
- * which its scripts name in full before the unpacking. */
+ * which its scripts stop, or name in full before the unpacking. */
 static bool does_package_own_unit(const char *package, const char *unit)
 {
     static const char *const kinds[] = {"prerm", "preinst", "list"};
@@ -97,7 +113,8 @@ static bool does_package_own_unit(const char *package, const char *unit)
         if (does_file_have_word(find_package_file(package, kinds[i], path), word))
             return true;
     snprintf(word, sizeof(word), "/etc/init.d/%.*s", stem, unit);
-    return does_file_have_word(find_package_file(package, "list", path), word);
+    return does_file_have_word(find_package_file(package, "list", path), word) ||
+           does_package_stop(package, unit, stem);
 }
 
 /* A package starts its unit before its triggers, which may wait for the end of dpkg's run. dpkg

@@ -52,6 +52,14 @@ class Evidence(PackageTest):
         self.unpack("database", unit="store.service")
         self.assert_upgrade()
 
+    def test_package_stops_the_unit_by_its_short_name(self) -> None:
+        self.unpack("shop", prerm=": systemctl stop server")
+        self.assert_upgrade()
+
+    def test_package_stops_the_unit_as_an_init_script(self) -> None:
+        self.unpack("shop", postinst=": service server stop")
+        self.assert_upgrade()
+
     def test_package_for_several_architectures(self) -> None:
         self.unpack("shop", unit="server.service", architecture="m68k", fields="Multi-Arch: same\n")
         self.assert_upgrade()
