@@ -108,7 +108,8 @@ CLUSAPI_FUNCTION DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD 
 CLUSAPI_FUNCTION HCLUSTER WINAPI OpenCluster(LPCWSTR lpszClusterName);
 
 /* Closes a cluster handle, and always returns TRUE. Ports that have registered it for HANDLE_CLOSE
- * get that event. */
+ * get that event. Earlier changes that a slow link has not brought within three seconds are
+ * reported as lost. */
 CLUSAPI_FUNCTION BOOL WINAPI CloseCluster(HCLUSTER hCluster);
 
 /* Renames the cluster. Success is always ERROR_RESOURCE_PROPERTIES_STORED: the name resource gets

@@ -77,7 +77,7 @@ static bool notify_port_has_owner_locked(const struct notify_port *p, uint64_t o
     return p->state == NOTIFY_BOUND && port_has_owner(p->port, owner);
 }
 
-/* Returns whether the port has a HANDLE_CLOSE to deliver by due_ns. */
+/* Returns whether the port has a HANDLE_CLOSE or a loss to report by due_ns. */
 static bool end_registrations_locked(struct notify_port *p, uint64_t owner, int64_t closed_ns,
                                      int64_t due_ns, bool is_in_time)
 {
@@ -88,11 +88,14 @@ static bool end_registrations_locked(struct notify_port *p, uint64_t owner, int6
         port_handle_closed_disconnected(p->port, owner, closed_ns);
     else
         port_handle_closed(p->port, owner, end);
-    const bool is_limited = due_ns && port_limit_close(p->port, owner);
-    if (is_limited)
+    const bool is_end_unknown = !is_behind && !is_in_time; /* no new connection will tell it */
+    const bool is_limited = due_ns && (is_end_unknown || port_owes_close(p->port, owner));
+    if (is_limited) {
+        port_limit_closes(p->port);
         p->close_due_ns = due_ns;
-    else if (!is_behind && !is_in_time) /* no new connection will tell the end */
+    } else if (is_end_unknown) {
         port_resolve_closes(p->port, 0, end, end);
+    }
     notify_port_changed_locked(p);
     return is_limited;
 }

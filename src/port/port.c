@@ -263,16 +263,19 @@ void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_
     port_remove_ended(p);
 }
 
-bool port_limit_close(struct port *p, uint64_t owner)
+bool port_owes_close(const struct port *p, uint64_t owner)
 {
     for (size_t i = 0; i < p->registration_count; i++) {
         const struct registration *r = p->registrations[i];
-        if (r->owner == owner && r->pending & SYNTHETIC_HANDLE_CLOSE) {
-            p->limited_close = MAX(p->limited_close, r->close_serial);
+        if (r->owner == owner && r->pending & SYNTHETIC_HANDLE_CLOSE)
             return true;
-        }
     }
     return false;
+}
+
+void port_limit_closes(struct port *p)
+{
+    p->limited_close = p->serial;
 }
 
 bool port_cut_closes(struct port *p, uint64_t next_revision)

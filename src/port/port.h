@@ -88,7 +88,7 @@ struct port {
         uint32_t serial;
     } cluster_lost, reconnected, quorum_changed;
     uint32_t serial;        /* number of the last synthetic event */
-    uint32_t limited_close; /* number of the last close of port_limit_close() */
+    uint32_t limited_close; /* `serial` at the last port_limit_closes() */
     bool quorum_lost;       /* the last value of port_set_quorum() */
     bool is_cut_off;        /* the connection was given up, and is not restored yet */
     bool lacks_groups;      /* the selected groups at `revision` are unknown, so no record comes */
@@ -196,9 +196,10 @@ void port_handle_closed_disconnected(struct port *p, uint64_t owner, int64_t clo
  * that no change is missing. */
 void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_revision,
                          uint64_t next_revision);
-/* Returns whether a HANDLE_CLOSE of this closed handle is undelivered. port_cut_closes() then
- * applies to it, and to all earlier closes. */
-bool port_limit_close(struct port *p, uint64_t owner);
+/* Returns whether a HANDLE_CLOSE of this closed handle is undelivered. */
+bool port_owes_close(const struct port *p, uint64_t owner);
+/* Makes port_cut_closes() apply to the registrations of all handles that are closed by now. */
+void port_limit_closes(struct port *p);
 /* Ends those registrations where the port is, after port_peek() has found nothing. Their missing
  * changes are reported as lost, as far as they are known before next_revision. The position stays,
  * so other registrations still get them. Returns whether any close was waiting. */

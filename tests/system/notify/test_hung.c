@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <poll.h>
 #include <signal.h>
+#include <spawn.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -488,6 +489,33 @@ static void test_close_with_other_handles_open(void **state)
     go_on();
 }
 
+/* The close does not wait for the link, so even a port without HANDLE_CLOSE must hear of that. */
+static void test_close_behind_a_stalled_link(void **state)
+{
+    HCLUSTER own_cluster;
+    char path[256];
+    pid_t pid;
+
+    snprintf(path, sizeof(path), "%s/forwarded", service_folder(service));
+    const char *argv[] = {source_path("tests/support/forward"), path, service_socket(service),
+                          NULL};
+    assert_int_equal(posix_spawn(&pid, argv[0], NULL, NULL, (char **)argv, environ), 0);
+    assert_int_equal(setenv("CLUSPORT_SOCKET", path, 1), 0);
+    WAIT_WHILE(!(own_cluster = OpenCluster(NULL)));
+    service_select(service);
+    HCHANGE port =
+        CreateClusterNotifyPort(INVALID_HANDLE_VALUE, own_cluster, CLUSTER_CHANGE_GROUP_ADDED, 1);
+    assert_non_null(port);
+    assert_int_equal(kill(pid, SIGSTOP), 0);
+    assert_int_equal(waitpid(pid, NULL, WUNTRACED), pid);
+    remove_group(make_group(L"On its way"));
+    assert_ok(ends(closes_cluster, own_cluster));
+    assert_int_equal(take_event(port, EVENT_WAIT_MS), ERROR_INVALID_DATA);
+    assert_int_equal(kill(pid, SIGKILL), 0);
+    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
 /* The limit is for the service, and not for a program that takes its time. */
 static void test_slow_reader_loses_nothing_after_the_close(void **state)
 {
@@ -520,6 +548,7 @@ int main(void)
         CLUSTER_TEST(test_close_while_the_journal_is_needed),
         CLUSTER_TEST(test_close_with_a_silent_successor),
         CLUSTER_TEST(test_close_with_other_handles_open),
+        CLUSTER_TEST(test_close_behind_a_stalled_link),
         CLUSTER_TEST(test_slow_reader_loses_nothing_after_the_close),
     };
     return cmocka_run_group_tests(tests, small_memory, cluster_teardown);
