@@ -306,6 +306,7 @@ class Owners(ClusterTest):
         self.await_leader()
         lines = "resource cleanup login --dry-run", "resource set login fake=1", "group online Gidle"
         self.refused(*lines, reason="cannot tell whether node3 has mounted the disk of")
+        self.refused(lines[0], reason="see 'systemctl status clusportd' there")
         self.refused(lines[0], reason="--accept-data-loss")
         self.assertEqual(self.call("ClusportCleanUpResource", "login"), NOT_READY)
         self.granted(*(f"{line} --accept-data-loss" for line in lines), "resource cleanup page --dry-run",
