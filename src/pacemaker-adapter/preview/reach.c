@@ -2,6 +2,7 @@
 #include "pacemaker-adapter/preview/reach.h"
 
 #include "pacemaker-adapter/cause/scope.h"
+#include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
 /* Returns false if the id names no group or member of one. */
@@ -32,10 +33,25 @@ static bool add_reached_groups(const struct cluster_snapshot *snapshot, const js
     return knows_all;
 }
 
+/* Pacemaker spreads resources over the nodes, so any request may displace one that has no
+ * stickiness, and with it the groups that are placed after it. In a set that may be any member. */
+static void add_following_groups(const struct scope *s, GHashTable *set)
+{
+    const xmlNode *constraints = cib_first(cib_first(s->cib, "configuration"), "constraints");
+    CIB_FOREACH (colocation, constraints, "rsc_colocation") {
+        if (cib_attribute(colocation, "rsc"))
+            scope_add_named(s, cib_attribute(colocation, "rsc"), set);
+        else
+            scope_add_configured(s, colocation, set);
+    }
+}
+
 static bool is_replica_tied(const struct scope *s, GHashTable *named)
 {
     g_autoptr(GHashTable) all = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) following = g_hash_table_new(g_str_hash, g_str_equal);
+    add_following_groups(s, following);
     for (size_t i = 0; i < s->state->group_count; i++) {
         if (scope_needs_capacity(s, s->state->groups[i].id)) /* such groups displace each other */
             return true;
@@ -48,7 +64,7 @@ static bool is_replica_tied(const struct scope *s, GHashTable *named)
         if (r->owner && r->owner->kind != CIB_NODE_MEMBER)
             return true;
         if (g_hash_table_add(seen, (char *)r->group) &&
-            (g_hash_table_contains(named, r->group) ||
+            (g_hash_table_contains(named, r->group) || g_hash_table_contains(following, r->group) ||
              scope_find_tie(s, NULL, r->group, all, named).group))
             return true;
     }

@@ -271,6 +271,25 @@ static void guard_needs_no_scheduler_for_what_is_tied_to_no_replica(void **state
     }
 }
 
+/* Pacemaker spreads the resources that have no stickiness, so the move displaces "ip". */
+static void guard_sees_a_primary_follow_what_an_untied_group_displaces(void **state)
+{
+#define STICKY_APP DUMMY("app", OPTION("resource-stickiness", "100"))
+#define PRIMARY_WITH_IP                                                                            \
+    "<rsc_colocation id='with' rsc='all' rsc-role='Master' with-rsc='ip' score='INFINITY'/>"
+    struct cluster *c = *state;
+    cluster_start_with(c, STICKY_APP DUMMY("ip", "") REPLICAS("linbit", "drbd"),
+                       PRIMARY_WITH_IP BANNED("all", "node1") BANNED("ip", "node1"));
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}",
+           "'command':'move','group':'group:app','node':'node2'");
+    const json_t *actions = json_object_get(c->result, "actions");
+    assert_non_null(
+        json_object_get(json_array_get(actions, json_array_size(actions) - 1), "old_data"));
+}
+
 static void guard_does_not_wait_again_for_a_scheduler_that_has_hung(void **state)
 {
     struct cluster *c = *state;
@@ -468,6 +487,7 @@ int main(void)
         CLUSTER_TEST(a_drain_to_a_node_promotes_old_data_on_its_way),
         CLUSTER_TEST(guard_waits_for_the_scheduler_only_beside_old_data),
         CLUSTER_TEST(guard_needs_no_scheduler_for_what_is_tied_to_no_replica),
+        CLUSTER_TEST(guard_sees_a_primary_follow_what_an_untied_group_displaces),
         CLUSTER_TEST(guard_does_not_wait_again_for_a_scheduler_that_has_hung),
         CLUSTER_TEST(a_drain_during_a_switchover_does_not_ask_for_old_data),
         CLUSTER_TEST(a_drain_does_not_hide_a_known_lag),
