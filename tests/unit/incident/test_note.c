@@ -6,7 +6,7 @@
 /* Snapshots and incident.ended are made of the note. */
 static void an_incident_that_is_open_during_an_upgrade_loses_its_passwords(void **state)
 {
-    const struct incident stored = {.name = "web",
+    const struct incident stored = {.name = "bypass=on",
                                     .object_id = "1",
                                     .note.clock = "boot",
                                     .summary = "no postgres://shop:sesame@db",
@@ -19,6 +19,7 @@ static void an_incident_that_is_open_during_an_upgrade_loses_its_passwords(void 
     assert_int_equal(incident_decode_note((const char *)note.data, &read), 0);
     assert_string_equal(read->summary, "no postgres://***@db");
     assert_string_equal(read->reason, "token=***");
+    assert_string_equal(read->name, "bypass=on");
 }
 
 int main(void)
