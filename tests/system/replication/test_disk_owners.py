@@ -315,6 +315,27 @@ class Owners(ClusterTest):
         self.network.stop(3, 9999)  # the node is off
         until(lambda: self.call("ClusportCleanUpResource", "login") == 0)
 
+    def test_silent_node_without_a_preview(self):
+        """A preview also fails while the silent node's successor takes the lead."""
+        for node in self.nodes:
+            node.variables["TEST_FAILS"] = "preview"
+        self.start(service("page", "Gpage"), disk("idle", self.create()),
+                   {**disk("waiting", self.create()), "wanted": True})
+        self.nodes[2].stop()
+        self.await_leader()
+        result = self.nodes[1].run("group", "online", "Gpage")
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertIn("cannot predict whether this starts a disk", result.stderr)
+        self.refused("group online Gidle", reason="cannot tell whether node3 has mounted the disk of 'idle'")
+
+    def test_known_mount_without_a_preview(self):
+        for node in self.nodes:
+            node.variables["TEST_FAILS"] = "preview"
+        device = self.create()
+        self.mount(device)
+        self.start(service("page", "Gpage"), {**disk("waiting", device), "wanted": True})
+        self.refused("group online Gpage", reason="1003")
+
     def test_node_that_is_lost_during_the_request(self):
         self.start_beside_failed_login()
         silent = self.silence_bystander()
