@@ -22,7 +22,7 @@ from replicated import ClusterTest
 from scripted_adapter import PacemakerTest, group, guid, resource
 
 GET_DISK_INFO, GET_AVAILABLE_DISKS = 0x01000191, 0x02000195
-NOT_READY, SHARING_VIOLATION, RESOURCE_NOT_ONLINE = 21, 32, 5004
+NOT_READY, SHARING_VIOLATION, RESOURCE_NOT_ONLINE, NODE_NOT_READY = 21, 32, 5004, 5072
 IGNORE_RESOURCE_STATUS = 1
 
 os.environ["LD_LIBRARY_PATH"] = os.path.join(BUILD, "src/lib")
@@ -282,7 +282,7 @@ class Owners(ClusterTest):
         self.silence_bystander()
         with ThreadPoolExecutor() as threads:
             refusal = threads.submit(self.refused, "resource cleanup vol")
-            self.assertEqual(self.call("ClusportCleanUpResource", "app"), NOT_READY)
+            self.assertEqual(self.call("ClusportCleanUpResource", "app"), NODE_NOT_READY)
             refusal.result()
 
     def start_beside_failed_login(self):
@@ -308,7 +308,7 @@ class Owners(ClusterTest):
         self.refused(*lines, reason="cannot tell whether node3 has mounted the disk of")
         self.refused(lines[0], reason="see 'systemctl status clusportd' there")
         self.refused(lines[0], reason="--accept-data-loss")
-        self.assertEqual(self.call("ClusportCleanUpResource", "login"), NOT_READY)
+        self.assertEqual(self.call("ClusportCleanUpResource", "login"), NODE_NOT_READY)
         self.granted(*(f"{line} --accept-data-loss" for line in lines), "resource cleanup page --dry-run",
                      "group online Ggfs", "group move Grun --node node1", "node pause node3 --drain")
         self.assertEqual(self.call("OnlineClusterResourceEx", "idle", IGNORE_RESOURCE_STATUS, None, 0), 0)
