@@ -8,7 +8,6 @@ import os
 import resource
 import signal
 import subprocess
-import sys
 
 from commands import CliTest, outcome
 from files import write, write_script
@@ -20,16 +19,6 @@ from scripted_adapter import resource as reported_resource
 
 CURRENCY = "watch", "--filter", "resource.state,port.*", "--format", "json"
 INITIAL = "watch", "--initial", "--filter", "group.state", "--object", "group/web"
-WATCH_IN_PYTHON = """import clusport
-cluster = clusport.Cluster()
-print(cluster.groups["web"].info.state, flush=True)
-events = cluster.watch("group.state", objects=[cluster.groups["web"]], initial=True, timeout=0)
-try:
-    print(list(events))
-except clusport.Error as error:
-    print(error, flush=True)
-event = events.next()
-print(event.initial, event.node)"""
 
 
 def next_change(watch: "subprocess.Popen[str]") -> tuple[str, str]:
@@ -71,13 +60,6 @@ class WithoutQuorum(PacemakerTest):
     def test_the_registry_is_only_the_last_known(self) -> None:
         code, _, errors = outcome("registry", "list")
         self.assertEqual((code, "only the last known values" in errors), (0, True))
-
-    def test_python_waits(self) -> None:
-        program = self.spawn_program(sys.executable, "-c", WATCH_IN_PYTHON, stderr=None)
-        self.assertEqual(program.stdout.readline(), "Online\n")
-        self.assertIn("only the last known states", program.stdout.readline())
-        self.regain_quorum()
-        self.assertEqual(program.stdout.read(), "True node2\n")
 
     def test_a_stream_waits(self) -> None:
         gateway = Gateway(self)

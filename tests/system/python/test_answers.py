@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Incidents, reasons and forecasts in the Python package."""
+"""Incidents, reasons, forecasts and last known states in the Python package."""
 
 import time
 from datetime import datetime, timedelta, timezone
@@ -93,6 +93,26 @@ class Records(PacemakerTest):
             gap, = until(cluster.gaps)
             self.assertEqual((gap.ended, gap.text, gap.reason, gap.node), (None, "this node has no quorum", "no-majority", None))
             self.assertEqual(cluster.gaps(until=gap.began - timedelta(days=1)), [])
+
+
+class WithoutQuorum(PacemakerTest):
+    def test_snapshot_waits(self):
+        self.start(groups=[group("web")])
+        self.send(report="quorum", quorate=False)
+        until(lambda: self.json("status")["quorate"] is False)
+        cluster = self.enterContext(clusport.Cluster())
+        web = cluster.groups["web"]
+        self.assertEqual(web.info.state, "Online")
+        events = self.enterContext(cluster.watch("group.state", objects=[web], initial=True, timeout=0))
+        with self.assertRaisesRegex(clusport.Error, "only the last known states"):
+            list(events)
+
+        revision = self.revision()
+        self.report(groups=[{**group("web"), "owner": "2"}], quorate=False)
+        until(lambda: self.revision() > revision)
+        self.send(report="quorum", quorate=True)
+        event = events.next(LIMIT)
+        self.assertEqual((event.initial, event.node), (True, "node2"))
 
 
 if __name__ == "__main__":
