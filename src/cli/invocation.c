@@ -52,16 +52,18 @@ static int take_listed_options(struct cli *cli, int *argc, char **argv,
 {
     int kept = 1, i;
     for (i = 1; i < *argc && strcmp(argv[i], "--") != 0; i++) {
-        const char *given = argv[i];
+        const char *given = argv[i], *value = NULL;
         const struct option *o = options;
         if (strcmp(given, "--help") == 0 || strcmp(given, "-h") == 0)
             return -1;
-        while (o->name && !is_option(o->name, argv, *argc, &i, o->text))
+        while (o->name && !is_option(o->name, argv, *argc, &i, &value))
             o++;
         if (!o->name)
             argv[kept++] = argv[i];
-        else if (!*o->text)
+        else if (!value)
             return cli_usage(cli, "%s needs a value", given);
+        else
+            *o->text = value;
     }
     for (; i < *argc; i++)
         argv[kept++] = argv[i];

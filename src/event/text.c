@@ -169,6 +169,7 @@ static void word_ids(struct wording *w, const struct map *ids, const struct map 
     for (const struct map_entry *e = map_first(ids); e; e = map_next(ids, e))
         order[is_long && !map_get(others, e->key) ? --changed : count++] = e->key;
     for (size_t i = 0; i < MIN(count, max); i++) {
+        INVARIANT(order[i]);
         append_words(&w->text, i > 0 ? ", " : "");
         append_name_of_id(&w->text, names, order[i]);
     }

@@ -81,6 +81,7 @@ static void append_blanks(struct buffer *out, size_t count)
 {
     if (count == 0 || buffer_reserve(out, count) < 0)
         return;
+    INVARIANT(out->data);
     memset(out->data + out->size, ' ', count);
     out->size += count;
 }
