@@ -9,6 +9,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import unittest
 import urllib.parse
 
 from commands import DUMMY, CliTest
@@ -91,23 +92,24 @@ class OneMachine(CliTest):
         self.assertEqual([gateway.get(f"/api/v1/{route}")[0] for route in ("status", "groups/web/online")], [200, 404])
 
 
-class Pacemaker(PacemakerTest):
-    def instances(self, *members: str, promoted: str = "", stopped: str = "") -> list[dict[str, object]]:
-        return [resource(name, "db", "Offline" if name == stopped else "Online", node, instance=True,
-                         promoted=name in promoted.split(), id=guid(member[0] + node))
-                for member in members for node in "12" for name in [f"{member}@node{node}"]]
+def instances(*members: str, promoted: str = "", stopped: str = "") -> list[dict[str, object]]:
+    return [resource(name, "db", "Offline" if name == stopped else "Online", node, instance=True,
+                     promoted=name in promoted.split(), id=guid(member[0] + node))
+            for member in members for node in "12" for name in [f"{member}@node{node}"]]
 
+
+class Pacemaker(PacemakerTest):
     def test_clones_and_groups_elsewhere(self) -> None:
         self.start(groups=[group("web", owner="2"), clone("clone", owner="2")],
-                   resources=[resource("page", "web", node="2"), *self.instances("log", "sql", promoted="log@node2 sql@node2")])
+                   resources=[resource("page", "web", node="2"), *instances("log", "sql", promoted="log@node2 sql@node2")])
         checks = Checks(self)
         checks.await_answer("^web is Online on node2$", "web")
         self.assertEqual([checks.ask("db"), checks.ask("db", "promoted")], ["yes", "log@node1 is not promoted"])
-        self.report(resources=self.instances("log", "sql", promoted="log@node1"))
+        self.report(resources=instances("log", "sql", promoted="log@node1"))
         checks.await_answer("^sql@node1 is not promoted$", "db", "promoted")
-        self.report(resources=self.instances("log", "sql", stopped="sql@node1"))
+        self.report(resources=instances("log", "sql", stopped="sql@node1"))
         checks.await_answer("^sql@node1 is not Online$", "db")
-        self.report(resources=self.instances("log", "sql", promoted="log@node1 sql@node1"))
+        self.report(resources=instances("log", "sql", promoted="log@node1 sql@node1"))
         checks.await_answer("yes", "db", "promoted")
         self.report(quorate=False)
         checks.await_answer("not current: no-quorum", "db", "promoted")
@@ -120,10 +122,11 @@ class Pacemaker(PacemakerTest):
         self.report(resources=[{**replicas[1], "node": "1"}])
         checks.await_answer("yes", "db")
 
+
+@unittest.skipUnless(shutil.which("haproxy"), "this test needs haproxy; tools/setup installs it")
+class Haproxy(PacemakerTest):
     def test_the_manuals_haproxy(self) -> None:
-        if not shutil.which("haproxy"):
-            self.skipTest("this test needs haproxy; tools/setup installs it")
-        self.start(groups=[clone("clone")], resources=self.instances("sql", promoted="sql@node1"))
+        self.start(groups=[clone("clone")], resources=instances("sql", promoted="sql@node1"))
         folder = self.service.folder
         subprocess.run("htpasswd -cbB passwords haproxy secret && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 "
                        "-nodes -subj /CN=node1 -out nodes.crt -keyout key", shell=True, cwd=folder, check=True, capture_output=True)
@@ -149,7 +152,7 @@ class Pacemaker(PacemakerTest):
             return row[17], row[37]
 
         until(lambda: read_check() == ("UP", "200"), read_check)
-        self.report(resources=self.instances("sql", promoted="sql@node2"))
+        self.report(resources=instances("sql", promoted="sql@node2"))
         until(lambda: read_check() == ("DOWN", "503"), read_check)
 
 

@@ -21,7 +21,7 @@ class Lists(CliTest):
 class Embedded(CommandTest, Lists):
     def test_selections(self) -> None:
         self.do("group create good", "group create bad", f"resource create web-1 --group good {DUMMY}",
-                "resource create web-2 --group bad --type ocf:pacemaker:Dummy RestartAction=0",
+                "resource create web-2 --group bad --type 'Generic Application' 'CommandLine=sleep 1000' RestartAction=0",
                 f"resource create disk[1] --group good {DUMMY}", "resource online web-1 --wait",
                 "resource online web-2 --wait", "resource fail web-2", "wait --for state=failed resource web-2")
         for line, names in {"resource": ["web-1", "web-2", "disk[1]"],
@@ -31,7 +31,7 @@ class Embedded(CommandTest, Lists):
                             "resource --object resource/WEB-*": ["web-1", "web-2"],
                             "resource --object resource/disk[1] --object resource/*2": ["web-2", "disk[1]"],
                             "resource --object resource/web-* --group good": ["web-1"],
-                            "resource --type ocf:pacemaker:*": ["web-2"],
+                            "resource --type Generic*": ["web-2"],
                             "resource --group good --state failed": [],
                             "group --state failed": ["bad"],
                             "group --group go*": ["good"],
