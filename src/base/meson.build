@@ -1,5 +1,5 @@
 base_lib = static_library('base',
-  'base64.c', 'buffer.c', 'child.c', 'device_claim.c', 'device_name.c', 'disk.c', 'duration.c', 'edit_distance.c', 'error.c',
+  'base64.c', 'buffer.c', 'child.c', 'device_name.c', 'disk.c', 'duration.c', 'edit_distance.c', 'error.c',
   'exit_note.c', 'failure.c', 'fd_limit.c', 'file_text.c', 'flag_name.c', 'guid.c', 'handle.c', 'incident_cause.c',
   'json_write.c', 'log.c', 'map.c', 'own_fd.c', 'proc.c', 'process_end.c', 'quota.c', 'quote.c', 'safe_path.c', 'secret_name.c',
   'rfc3339.c', 'secret_value.c', 'shell_words.c', 'signals.c',
@@ -10,6 +10,9 @@ base_dep = declare_dependency(link_with: base_lib, include_directories: include_
 
 # Apart from the others, because the library does not need jansson.
 json_text_source = files('json_text.c')
+
+# Apart from the others, because the library and the command line also build with musl.
+device_claim_source = files('device_claim.c')
 
 # Apart from the others, because the library does not need systemd.
 worker_lib = static_library('worker', 'worker.c', include_directories: include_dir, dependencies: systemd_dep)
