@@ -326,6 +326,7 @@ class Owners(ClusterTest):
         result = self.nodes[1].run("group", "online", "Gpage")
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertIn("cannot predict whether this starts a disk", result.stderr)
+        self.granted("cluster maintenance off")
         self.refused("group online Gidle", reason="cannot tell whether node3 has mounted the disk of 'idle'")
 
     def test_known_mount_without_a_preview(self):
