@@ -72,7 +72,6 @@ if has_adapter
     'plan/value.c',
     'preview/actions.c',
     'preview/placement.c',
-    'preview/reach.c',
     'preview/rehearsal.c',
     'preview/unprobed.c',
     'properties/properties.c',

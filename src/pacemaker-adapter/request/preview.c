@@ -9,7 +9,6 @@
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
-#include "pacemaker-adapter/preview/reach.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
 #include "pacemaker-adapter/preview/unprobed.h"
 #include "pacemaker-adapter/risk/agents.h"
@@ -370,23 +369,13 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
 
 /* ---- from the other parts ---- */
 
-static bool may_reach_replica(const struct cluster_snapshot *snapshot, const json_t *in)
-{
-    return json_object_get(in, "with") || json_object_get(in, "then") ||
-           reach_includes_replica(snapshot, json_object_get(in, "of"));
-}
-
 /* Most requests must wait for neither the scheduler nor other previews, if only the service's guard
  * asks about them. */
-static bool seeks_old_data_in_vain(const struct preview_runner *runner, const json_t *in)
+static bool is_every_replica_current(const struct preview_runner *runner)
 {
     const struct cluster_snapshot *real = runner->snapshot;
     cib_connection_update(runner->connection);
-    if (!real->tree)
-        return false;
-    const bool has_old_data =
-        json_object_size(real->lagging) > 0 || standby_is_any_old(real->state);
-    return !has_old_data || !may_reach_replica(real, in);
+    return real->tree && json_object_size(real->lagging) == 0 && !standby_is_any_old(real->state);
 }
 
 void preview_runner_handle(struct preview_runner *runner, const json_t *in)
@@ -400,7 +389,7 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
                        0);
         return;
     }
-    if (seeks_old_data && seeks_old_data_in_vain(runner, in)) {
+    if (seeks_old_data && is_every_replica_current(runner)) {
         report_preview(runner, number, ERR_SUCCESS, NULL, json_must(json_pack("{s:[]}", "actions")),
                        0);
         return;

@@ -223,15 +223,6 @@ static void guard_waits_for_the_scheduler_only_beside_old_data(void **state)
     assert_int_equal(json_array_size(json_object_get(c->result, "actions")), 3);
 }
 
-static void start_with_lagging_replica(struct cluster *c, const char *constraints)
-{
-    cluster_start_with(c, REPLICAS("linbit", "drbd") APP DUMMY("ip", ""), constraints);
-    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
-    cluster_work(c);
-    cluster_run(c, "crm_attribute --node node1 --name master-db --update 9999");
-    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
-}
-
 /* Asks as the service's guard does, while a script stands in for the scheduler. */
 static uint32_t ask_guard_with_scheduler(struct cluster *c, const char *script, const char *request)
 {
@@ -247,53 +238,45 @@ static uint32_t ask_guard_with_scheduler(struct cluster *c, const char *script, 
     return code;
 }
 
-static void guard_needs_no_scheduler_for_what_is_tied_to_no_replica(void **state)
-{
-#define RESTART(id) "'command':'restart','objects':['" id "']"
-#define IP_WITH_ALL "<rsc_colocation id='with' rsc='ip' with-rsc='all' score='5'/>"
-    static const struct {
-        const char *constraints, *request;
-        uint32_t code;
-    } cases[] = {
-        {IP_WITH_ALL, RESTART("app"), ERR_SUCCESS},
-        {IP_WITH_ALL, "'command':'move','group':'group:app'", ERR_SUCCESS},
-        {IP_WITH_ALL, RESTART("ip"), ERR_CAN_NOT_COMPLETE},
-        {IP_WITH_ALL, "'command':'cleanup','object':'db@node2'", ERR_CAN_NOT_COMPLETE},
-        {IP_WITH_ALL, DRAIN_2, ERR_CAN_NOT_COMPLETE},
-        {IP_WITH_ALL "<rsc_order id='order' first='app' then='ip'/>", RESTART("app"),
-         ERR_CAN_NOT_COMPLETE},
-    };
-    struct cluster *c = *state;
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        if (i == 0 || strcmp(cases[i].constraints, cases[i - 1].constraints) != 0)
-            start_with_lagging_replica(c, cases[i].constraints);
-        assert_int_equal(ask_guard_with_scheduler(c, "exit 1", cases[i].request), cases[i].code);
-    }
-}
-
-/* Pacemaker spreads the resources that have no stickiness, so the move displaces "ip". */
+/* Pacemaker spreads the resources that have no stickiness, so the move displaces "far". */
 static void guard_sees_a_primary_follow_what_an_untied_group_displaces(void **state)
 {
-#define STICKY_APP DUMMY("app", OPTION("resource-stickiness", "100"))
-#define PRIMARY_WITH_IP                                                                            \
-    "<rsc_colocation id='with' rsc='all' rsc-role='Master' with-rsc='ip' score='INFINITY'/>"
+#define RANKED(id, priority, stickiness)                                                           \
+    DUMMY(id, "<meta_attributes id='" id "-m'><nvpair id='" id                                     \
+              "-p' name='priority' value='" priority "'/><nvpair id='" id                          \
+              "-s' name='resource-stickiness' value='" stickiness "'/></meta_attributes>")
+#define NOT_ON_1 BANNED("all", "node1") BANNED("far", "node1") BANNED("ip", "node1")
+    static const char *const constraints[] = {
+        NOT_ON_1
+        "<rsc_colocation id='a' rsc='all' rsc-role='Master' with-rsc='far' score='INFINITY'/>",
+        NOT_ON_1
+        "<rsc_colocation id='a' rsc='ip' with-rsc='all' with-rsc-role='Master' score='INFINITY'/>"
+        "<rsc_colocation id='b' rsc='ip' with-rsc='far' score='INFINITY'/>",
+    };
     struct cluster *c = *state;
-    cluster_start_with(c, STICKY_APP DUMMY("ip", "") REPLICAS("linbit", "drbd"),
-                       PRIMARY_WITH_IP BANNED("all", "node1") BANNED("ip", "node1"));
-    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
-    cluster_work(c);
-    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
-    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}",
-           "'command':'move','group':'group:app','node':'node2'");
-    const json_t *actions = json_object_get(c->result, "actions");
-    assert_non_null(
-        json_object_get(json_array_get(actions, json_array_size(actions) - 1), "old_data"));
+    for (size_t i = 0; i < ARRAY_SIZE(constraints); i++) {
+        cluster_start_with(c,
+                           RANKED("app", "10", "100") RANKED("far", "5", "0") RANKED("ip", "5", "0")
+                               REPLICAS("linbit", "drbd"),
+                           constraints[i]);
+        cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+        cluster_work(c);
+        cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+        EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}",
+               "'command':'move','group':'group:app','node':'node2'");
+        const json_t *actions = json_object_get(c->result, "actions");
+        assert_non_null(
+            json_object_get(json_array_get(actions, json_array_size(actions) - 1), "old_data"));
+    }
 }
 
 static void guard_does_not_wait_again_for_a_scheduler_that_has_hung(void **state)
 {
     struct cluster *c = *state;
-    start_with_lagging_replica(c, "");
+    cluster_start_with(c, REPLICAS("linbit", "drbd"), "");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
     assert_int_equal(ask_guard_with_scheduler(c, "exit 1", DRAIN_2), ERR_CAN_NOT_COMPLETE);
     EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
 
@@ -486,7 +469,6 @@ int main(void)
         CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(a_drain_to_a_node_promotes_old_data_on_its_way),
         CLUSTER_TEST(guard_waits_for_the_scheduler_only_beside_old_data),
-        CLUSTER_TEST(guard_needs_no_scheduler_for_what_is_tied_to_no_replica),
         CLUSTER_TEST(guard_sees_a_primary_follow_what_an_untied_group_displaces),
         CLUSTER_TEST(guard_does_not_wait_again_for_a_scheduler_that_has_hung),
         CLUSTER_TEST(a_drain_during_a_switchover_does_not_ask_for_old_data),
