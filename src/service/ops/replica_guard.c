@@ -80,6 +80,14 @@ static bool is_refused_promotion(const struct replica_guard *g, const json_t *ac
     return is_relocation(&g->command) || (replica && replica->o.state == RESOURCE_ONLINE);
 }
 
+/* A preview has actions only while some replica lags. If the one that it promotes is on the node
+ * for which Corosync is waiting, Pacemaker will choose again. */
+static bool is_uncertain_promotion(const struct replica_guard *g, const json_t *action)
+{
+    return strcmp(json_text_field(action, "action"), "promote") == 0 &&
+           pipeline_corosync_wait(g->request->service->pipeline);
+}
+
 static uint32_t judge_previewed_promotions(const struct replica_guard *g, const char *preview)
 {
     json_auto_t *parsed = NULL;
@@ -95,6 +103,15 @@ static uint32_t judge_previewed_promotions(const struct replica_guard *g, const 
                         "or repeat the request with --accept-data-loss",
                         json_text_field(action, "resource"), json_text_field(action, "old_data"));
         return ERR_CLUSTER_RESOURCE_LOCKED_STATUS;
+    }
+    json_array_foreach (json_object_get(parsed, "actions"), i, action) {
+        if (!is_uncertain_promotion(g, action))
+            continue;
+        request_explain(g->request,
+                        "Corosync is waiting, and a replica with old data could be promoted "
+                        "instead of '%s'; try again when 'clusport status' is current",
+                        json_text_field(action, "resource"));
+        return ERR_CLUSTER_NODE_NOT_READY;
     }
     return ERR_SUCCESS;
 }

@@ -154,6 +154,22 @@ class SeveralNodes(ClusterTest, CliTest):
         self.assertEqual(next_change(watch), ("port.stale", "corosync-waits"))
         self.assertEqual(next_change(watch), ("port.current", ""))
 
+    def test_no_replica_is_chosen_while_corosync_waits(self) -> None:
+        """The guard's preview has actions, so another replica lags."""
+        state = {"groups": [group("pair")],
+                 "resources": [reported_resource("db1", "pair", promotable=True, promoted=True),
+                               reported_resource("db3", "pair", node="3", promotable=True)]}
+        for node in self.nodes:
+            node.variables.update(TEST_STATE=", " + json.dumps(state)[1:-1], TEST_GRANTS="1",
+                                  TEST_ACTIONS='{"action": "promote", "resource": "db3"}')
+        watch = self.watch_follower()
+        self.network.hold(self.follower.number, 15)
+        self.assertEqual(next_change(watch), ("port.stale", "corosync-waits"))
+        self.assertIn("old data could be promoted instead of 'db3'",
+                      self.follower.run("node", "drain", "node1").stderr)
+        self.assertEqual(next_change(watch), ("port.current", ""))
+        self.assertEqual(self.follower.run("node", "drain", "node1").returncode, 0)
+
     def test_a_service_that_was_frozen_gives_no_old_snapshot(self) -> None:
         watch = self.watch_follower()
         self.follower.process.send_signal(signal.SIGSTOP)
