@@ -330,14 +330,16 @@ class Owners(ClusterTest):
         self.refused("group online Gidle", reason="cannot tell whether node3 has mounted the disk of 'idle'")
 
     def test_silent_owner_may_have_unmounted_its_disk_in_maintenance(self):
-        self.start(disk("shared", self.create(), "3"), disk("own", self.create(), "3", owners="3"),
-                   staying=("shared", "own"))
+        self.start({**disk("shared", self.create(), "3"), "unmanaged": True},
+                   {**disk("own", self.create(), "3", owners="3"), "unmanaged": True},
+                   {**disk("managed", self.create(), "3"), "unmanaged": False},
+                   staying=("shared", "own", "managed"))
         self.nodes[2].stop()
         self.await_leader()
         lines = "cluster maintenance off", "resource maintenance shared off"
         self.refused(*lines, reason="cannot tell whether node3 has mounted the disk of 'shared'")
         self.granted(*(f"{line} --accept-data-loss" for line in lines), "resource maintenance own off",
-                     "cluster maintenance on")
+                     "resource maintenance managed off", "cluster maintenance on")
 
     def test_known_mount_without_a_preview(self):
         for node in self.nodes:
