@@ -2,6 +2,7 @@
 #include "service/ops/replica_guard.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_read.h"
@@ -80,12 +81,24 @@ static bool is_refused_promotion(const struct replica_guard *g, const json_t *ac
     return is_relocation(&g->command) || (replica && replica->o.state == RESOURCE_ONLINE);
 }
 
-/* A preview has actions only while some replica lags. If the one that it promotes is on the node
- * for which Corosync is waiting, Pacemaker will choose again. */
+/* A preview has actions only while some replica lags. If the node of the chosen one is lost,
+ * Pacemaker will choose again. It learns of that only some time after Corosync's wait. */
 static bool is_uncertain_promotion(const struct replica_guard *g, const json_t *action)
 {
-    return strcmp(json_text_field(action, "action"), "promote") == 0 &&
-           pipeline_corosync_wait(g->request->service->pipeline);
+    const struct pipeline *p = g->request->service->pipeline;
+    if (strcmp(json_text_field(action, "action"), "promote") != 0)
+        return false;
+    const struct node *n = model_node(request_model(g->request), json_text_field(action, "to"));
+    const struct replication_peer peer =
+        pipeline_find_peer(p, n ? (uint32_t)strtoul(n->o.id, NULL, 10) : 0);
+    return pipeline_corosync_wait(p) || (peer.has_vote && !peer.is_in_corosync);
+}
+
+static uint32_t postpone_request(const struct replica_guard *g)
+{
+    request_explain(g->request, "a node may just have been lost, so a replica with old data could "
+                                "be promoted; try again when 'clusport status' is current");
+    return ERR_CLUSTER_NODE_NOT_READY;
 }
 
 static uint32_t judge_previewed_promotions(const struct replica_guard *g, const char *preview)
@@ -105,13 +118,8 @@ static uint32_t judge_previewed_promotions(const struct replica_guard *g, const 
         return ERR_CLUSTER_RESOURCE_LOCKED_STATUS;
     }
     json_array_foreach (json_object_get(parsed, "actions"), i, action) {
-        if (!is_uncertain_promotion(g, action))
-            continue;
-        request_explain(g->request,
-                        "Corosync is waiting, and a replica with old data could be promoted "
-                        "instead of '%s'; try again when 'clusport status' is current",
-                        json_text_field(action, "resource"));
-        return ERR_CLUSTER_NODE_NOT_READY;
+        if (is_uncertain_promotion(g, action))
+            return postpone_request(g);
     }
     return ERR_SUCCESS;
 }
@@ -139,6 +147,9 @@ static uint32_t pass_unjudged_request(struct replica_guard *g, uint32_t error)
     struct request *r = g->request;
     const bool is_unpredictable =
         error == ERR_CAN_NOT_COMPLETE || error == ERR_CLUSTER_NODE_NOT_READY;
+    if (is_unpredictable && is_relocation(&g->command) &&
+        pipeline_corosync_wait(r->service->pipeline))
+        return postpone_request(g);
     if (is_unpredictable &&
         request_add_warning(r, "cannot predict whether this promotes a replica with old data"))
         return ERR_NOT_ENOUGH_MEMORY;

@@ -19,6 +19,7 @@ from scripted_adapter import resource as reported_resource
 
 CURRENCY = "watch", "--filter", "resource.state,port.*", "--format", "json"
 INITIAL = "watch", "--initial", "--filter", "group.state", "--object", "group/web"
+MAY_BE_LOST = "a node may just have been lost"
 
 
 def next_change(watch: "subprocess.Popen[str]") -> tuple[str, str]:
@@ -154,21 +155,38 @@ class SeveralNodes(ClusterTest, CliTest):
         self.assertEqual(next_change(watch), ("port.stale", "corosync-waits"))
         self.assertEqual(next_change(watch), ("port.current", ""))
 
-    def test_no_replica_is_chosen_while_corosync_waits(self) -> None:
+    def watch_replicas(self, **variables: str) -> "subprocess.Popen[str]":
         """The guard's preview has actions, so another replica lags."""
         state = {"groups": [group("pair")],
                  "resources": [reported_resource("db1", "pair", promotable=True, promoted=True),
                                reported_resource("db3", "pair", node="3", promotable=True)]}
+        promotion = {"action": "promote", "resource": "db3", "to": "node3"}
         for node in self.nodes:
             node.variables.update(TEST_STATE=", " + json.dumps(state)[1:-1], TEST_GRANTS="1",
-                                  TEST_ACTIONS='{"action": "promote", "resource": "db3"}')
-        watch = self.watch_follower()
+                                  TEST_ACTIONS=json.dumps(promotion), **variables)
+        return self.watch_follower()
+
+    def drain_during_and_after_a_wait(self, watch: "subprocess.Popen[str]") -> None:
         self.network.hold(self.follower.number, 15)
         self.assertEqual(next_change(watch), ("port.stale", "corosync-waits"))
-        self.assertIn("old data could be promoted instead of 'db3'",
-                      self.follower.run("node", "drain", "node1").stderr)
+        self.assertIn(MAY_BE_LOST, self.follower.run("node", "drain", "node1").stderr)
         self.assertEqual(next_change(watch), ("port.current", ""))
         self.assertEqual(self.follower.run("node", "drain", "node1").returncode, 0)
+
+    def test_no_replica_is_chosen_while_corosync_waits(self) -> None:
+        self.drain_during_and_after_a_wait(self.watch_replicas())
+
+    def test_no_replica_is_chosen_without_a_preview_while_corosync_waits(self) -> None:
+        self.drain_during_and_after_a_wait(self.watch_replicas(TEST_FAILS="preview"))
+
+    def test_no_replica_is_chosen_on_a_node_that_corosync_has_lost(self) -> None:
+        self.watch_replicas()
+        self.nodes[2].stop()
+        until(lambda: self.nodes[0].set_value("without its service"))
+        self.assertEqual(self.nodes[0].run("node", "drain", "node1").returncode, 0)
+        self.network.stop(3, 9999)
+        until(lambda: self.nodes[0].set_value("without its Corosync"))
+        self.assertIn(MAY_BE_LOST, self.nodes[0].run("node", "drain", "node1").stderr)
 
     def test_a_service_that_was_frozen_gives_no_old_snapshot(self) -> None:
         watch = self.watch_follower()
