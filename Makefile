@@ -14,7 +14,7 @@ bench promises: export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
 	check-tsan check-clang check-selinux check-suite check-cluster long-run bench lint format \
 	install uninstall abi promises deb rpm clean release-check release-table
 
-BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
+BUILD_SETTINGS = PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
 CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
 
@@ -48,7 +48,7 @@ lint: setup build-tests ## formatting, licence lines, static checks, scripts
 	@tools/lint $(BUILD)
 
 format:          ## make the whole tree look as .clang-format says
-	@git ls-files '*.c' '*.h' '*.cpp' | xargs clang-format -i
+	@git ls-files '*.c' '*.h' '*.cpp' | xargs clang-format-22 -i
 
 install:         ## into PREFIX (/usr if none is given); below DESTDIR for packages
 	@$(BUILD_COMMAND) all
@@ -84,7 +84,7 @@ check-tsan:      ## all tests under ThreadSanitizer
 	@tools/check-sanitized thread
 
 check-clang: setup ## all tests, built by clang
-	@$(MAKE) --no-print-directory BUILD=build-clang CC=clang build-tests
+	@$(MAKE) --no-print-directory BUILD=build-clang CC=clang-22 CXX=clang++-22 build-tests
 	@tools/run-tests build-clang
 
 long-run: setup build-tests ## the tests that take long: about 14 hours; PARTS="fuzz" for some only (tools/long-run --help)
