@@ -27,7 +27,7 @@
 static struct {
     _Atomic unsigned ready, told;
     _Atomic int64_t last_told_ns;
-} * shared;
+} *shared;
 
 static _Noreturn void give_up(const char *what)
 {

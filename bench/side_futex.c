@@ -7,7 +7,7 @@
 
 static struct {
     _Atomic uint32_t word;
-} * shared;
+} *shared;
 static uint32_t seen;
 
 static void start(void)

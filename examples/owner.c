@@ -17,7 +17,7 @@ static struct group {
     WCHAR *id, *name, *node_id;
     DWORD state;
     struct group *next;
-} * groups;
+} *groups;
 
 static const char *wanted;
 static WCHAR wanted_name[256], own_node_id[256];

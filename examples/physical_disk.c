@@ -19,7 +19,7 @@ static struct added {
     HRESOURCE resource;
     BOOL is_disk;
     WCHAR name[1024];
-} * waiting;
+} *waiting;
 
 static HCLUSTER cluster;
 static HCHANGE port;

@@ -257,10 +257,10 @@ void users_fini(struct users *all)
 /* Returns 0 for an unknown name. */
 static int parse_signal_name(const char *name)
 {
-    static const char *const names[] = {
-        [SIGHUP] = "HUP",   [SIGINT] = "INT",   [SIGQUIT] = "QUIT", [SIGABRT] = "ABRT",
-        [SIGKILL] = "KILL", [SIGUSR1] = "USR1", [SIGUSR2] = "USR2", [SIGALRM] = "ALRM",
-        [SIGTERM] = "TERM", [SIGCONT] = "CONT"};
+    static const char *const names[] = {[SIGHUP] = "HUP",   [SIGINT] = "INT",   [SIGQUIT] = "QUIT",
+                                        [SIGABRT] = "ABRT", [SIGKILL] = "KILL", [SIGUSR1] = "USR1",
+                                        [SIGUSR2] = "USR2", [SIGALRM] = "ALRM", [SIGTERM] = "TERM",
+                                        [SIGCONT] = "CONT"};
 
     if (skip_prefix(name, "SIG"))
         name += strlen("SIG");

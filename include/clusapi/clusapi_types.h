@@ -64,7 +64,7 @@ typedef enum CLUSTER_QUORUM_TYPE { OperationalQuorum = 0, ModifyQuorum = 1 } CLU
 #define FE_UPGRADE_VERSION 4
 #define CLUSTER_MAKE_VERSION(_maj, _min) (((_maj) << 16) | (_min))
 #define CLUSTER_GET_MAJOR_VERSION(_ver) ((_ver) >> 16)
-#define CLUSTER_GET_MINOR_VERSION(_ver) ((_ver)&0xFFFF)
+#define CLUSTER_GET_MINOR_VERSION(_ver) ((_ver) & 0xFFFF)
 
 /* The strings are truncated to fit, with their NUL. */
 typedef struct CLUSTERVERSIONINFO_NT4 {

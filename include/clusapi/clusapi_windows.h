@@ -162,7 +162,7 @@ typedef struct _SECURITY_DESCRIPTOR_RELATIVE {
 #define UNREFERENCED_PARAMETER(p) ((void)(p))
 #define ZeroMemory(at, size) memset((at), 0, (size))
 #define CopyMemory(to, from, size) memcpy((to), (from), (size))
-#define LOWORD(l) ((WORD)((DWORD_PTR)(l)&0xffff))
+#define LOWORD(l) ((WORD)((DWORD_PTR)(l) & 0xffff))
 #define HIWORD(l) ((WORD)(((DWORD_PTR)(l) >> 16) & 0xffff))
 
 /* A program that was compiled with a different width of wchar_t from the library's fails to link

@@ -21,7 +21,7 @@ struct json_text_lines {
     struct json_text_line {
         const json_t *object;
         unsigned line;
-    } * items; /* in order for each object */
+    } *items; /* in order for each object */
     size_t count, capacity;
 };
 void json_text_lines_fini(struct json_text_lines *l);

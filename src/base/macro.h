@@ -10,9 +10,9 @@
 #define ARRAY_SIZE(a) (sizeof(a) / sizeof((a)[0]))
 #define MIN(a, b) ((a) < (b) ? (a) : (b))
 #define MAX(a, b) ((a) > (b) ? (a) : (b))
-#define ALIGN_UP(n, to) (((n) + (to)-1) & ~((to)-1))
+#define ALIGN_UP(n, to) (((n) + (to) - 1) & ~((to) - 1))
 
-#define container_of(ptr, type, member) ((type *)((char *)(ptr)-offsetof(type, member)))
+#define container_of(ptr, type, member) ((type *)((char *)(ptr) - offsetof(type, member)))
 
 /* Releases a variable when it leaves scope: `_cleanup_(buffer_fini) struct buffer b = {0};`. */
 #define _cleanup_(f) __attribute__((cleanup(f)))

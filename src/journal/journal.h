@@ -55,7 +55,7 @@ struct journal_batch {
         enum object_type type;
         char *key;
         char *json; /* NULL deletes the row */
-    } * rows;
+    } *rows;
     size_t row_count, row_capacity;
 };
 

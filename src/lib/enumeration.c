@@ -13,7 +13,7 @@ struct enumeration {
         uint32_t type;
         void *data; /* a name or an item */
         size_t size;
-    } * entries;
+    } *entries;
     uint32_t count;
 };
 

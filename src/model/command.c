@@ -11,10 +11,8 @@
 
 /* All texts of a command, in the order of their encoding. */
 #define TEXTS_OF(c)                                                                                \
-    {                                                                                              \
-        &(c).actor.node, &(c).actor.program, &(c).object_id, &(c).parent_id, &(c).new_id,          \
-            &(c).name, &(c).type_name, &(c).detail                                                 \
-    }
+    {&(c).actor.node, &(c).actor.program, &(c).object_id, &(c).parent_id,                          \
+     &(c).new_id,     &(c).name,          &(c).type_name, &(c).detail}
 
 /* On the wire, the creation of a resource with properties has a name of its own. */
 static const char *encoded_command_name(enum command_kind kind, size_t data_size)

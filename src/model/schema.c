@@ -6,31 +6,13 @@
  * value that was set, so that a list that was read from a Windows cluster can be set. properties.c
  * makes the read-only ones that differ from object to object. */
 
-#define TEXT(name)                                                                                 \
-    {                                                                                              \
-        name, PROPERTY_SZ                                                                          \
-    }
-#define TEXTS(name)                                                                                \
-    {                                                                                              \
-        name, PROPERTY_MULTI_SZ                                                                    \
-    }
-#define NUMBER(name, value, min, max)                                                              \
-    {                                                                                              \
-        name, PROPERTY_DWORD, value, min, max                                                      \
-    }
+#define TEXT(name) {name, PROPERTY_SZ}
+#define TEXTS(name) {name, PROPERTY_MULTI_SZ}
+#define NUMBER(name, value, min, max) {name, PROPERTY_DWORD, value, min, max}
 #define ANY_NUMBER(name, value) NUMBER(name, value, 0, UINT32_MAX)
-#define LARGE_NUMBER(name, value, max)                                                             \
-    {                                                                                              \
-        name, PROPERTY_ULARGE_INTEGER, value, 0, max                                               \
-    }
-#define FIXED(name, format, value)                                                                 \
-    {                                                                                              \
-        name, format, value, .read_only = true                                                     \
-    }
-#define KEPT(name)                                                                                 \
-    {                                                                                              \
-        name, ANY_FORMAT                                                                           \
-    }
+#define LARGE_NUMBER(name, value, max) {name, PROPERTY_ULARGE_INTEGER, value, 0, max}
+#define FIXED(name, format, value) {name, format, value, .read_only = true}
+#define KEPT(name) {name, ANY_FORMAT}
 
 static const struct property_schema cluster_schema[] = {
     TEXT("Description"),

@@ -336,7 +336,7 @@ static void check_fields(const struct type_check *c, const json_t *object,
             report_mistake(c, line,
                            text_format("\"%s\" must be %s%s", name, wanted,
                                        strcmp(name, "secret") != 0 ? ""
-                                       : is_false_value(value)     ? "; it counts as false"
+                                       : is_false_value(value) ? "; it counts as false"
                                                                : "; until then it counts as true"));
         else if (f->kind == WORD)
             check_word(c, line, name, value, f->words);

@@ -20,7 +20,7 @@
 /* Nodes compare only the first two numbers of a version. */
 #define RELEASE(major, minor) ((uint32_t)(major) << 16 | (minor))
 #define RELEASE_MAJOR(release) ((release) >> 16)
-#define RELEASE_MINOR(release) ((release)&0xffff)
+#define RELEASE_MINOR(release) ((release) & 0xffff)
 
 /* Both are 0 in the messages of a node that does not name its release. */
 struct node_release {

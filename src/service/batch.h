@@ -13,7 +13,7 @@ struct batch {
     struct batch_object {
         enum object_type type;
         char *key;
-    } * objects; /* objects that were changed or deleted */
+    } *objects; /* objects that were changed or deleted */
     size_t object_count, object_capacity;
     struct engine_action *actions, *last_action; /* the engine's actions after the commit */
     struct pipeline_wait *waits, *last_wait;

@@ -18,7 +18,7 @@ static uint32_t next_character(const WCHAR **s, const WCHAR *end)
 
     /* The last unit cannot be the first half of a pair. */
     if (end - *s == 1 || **s == 0 || wide_next(s, &c) < 0)
-        c = (uint32_t) * (*s)++;
+        c = (uint32_t)*(*s)++;
     return c;
 }
 

@@ -20,7 +20,7 @@ struct link_filter {
     const char *patterns; /* borrowed; NULL for the default */
     struct bridge_port {
         int index, bridge;
-    } * ports; /* ports of bridges that lead out of this machine */
+    } *ports; /* ports of bridges that lead out of this machine */
     size_t count, room;
 };
 

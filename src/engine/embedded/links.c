@@ -324,7 +324,7 @@ static bool read_link_address(const struct nlmsghdr *h, struct address *ret)
     memcpy(bytes, mnl_attr_get_payload(address), size);
     inet_ntop(info->ifa_family, bytes, ret->text, sizeof(ret->text));
     for (size_t bit = info->ifa_prefixlen; bit < 8 * size; bit++)
-        bytes[bit / 8] &= (uint8_t) ~(0x80u >> bit % 8);
+        bytes[bit / 8] &= (uint8_t)~(0x80u >> bit % 8);
     inet_ntop(info->ifa_family, bytes, subnet, sizeof(subnet));
     snprintf(ret->subnet, sizeof(ret->subnet), "%s/%u", subnet, info->ifa_prefixlen);
     return true;

@@ -7,8 +7,8 @@
 
 struct cib_failure_name cib_parse_failure_name(const char *name)
 {
-    static const char *const prefixes[] = {
-        [CIB_FAIL_COUNT] = "fail-count-", [CIB_LAST_FAILURE] = "last-failure-"};
+    static const char *const prefixes[] = {[CIB_FAIL_COUNT] = "fail-count-",
+                                           [CIB_LAST_FAILURE] = "last-failure-"};
     for (unsigned kind = CIB_FAIL_COUNT; name && kind < ARRAY_SIZE(prefixes); kind++) {
         const size_t size = strlen(prefixes[kind]);
         if (strncmp(name, prefixes[kind], size) == 0)

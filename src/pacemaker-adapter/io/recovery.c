@@ -53,7 +53,7 @@ static void on_recovery_step_exit(GPid pid, gint status, gpointer context)
     const bool is_check = s->output >= 0;
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     const enum recovery_outcome outcome = code == (is_check ? OCF_NOT_RUNNING : 0) ? RECOVERY_DONE
-                                          : code == 0                              ? RECOVERY_RUNS
+                                          : code == 0 ? RECOVERY_RUNS
                                                       : RECOVERY_UNCLEAR;
     g_autofree char *reason = is_check ? read_agent_reason(s->output) : g_strdup("");
     g_spawn_close_pid(pid);

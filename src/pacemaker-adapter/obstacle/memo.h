@@ -20,7 +20,7 @@ struct obstacle_memo {
         GArray *own[2]; /* result of obstacle_list_own(); NULL while unknown */
         bool knows_others;
         struct obstacle among_others;
-    } * nodes;
+    } *nodes;
     struct role_memo {
         bool knows_design, knows_ticket, is_ticket_in_standby;
         enum obstacle_design design; /* DESIGN_NONE if the resource has the role */

@@ -142,8 +142,8 @@ static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
         q->topics->len ? &g_array_index(q->topics, struct topic, q->topics->len - 1) : NULL;
     if (before && before->kind == TOPIC_FAILURE && t.kind == TOPIC_OPERATION)
         before->to_ms = MAX(before->ended_ms, t.began_ms);
-    const int reach_ms[TOPIC_KIND_COUNT] = {
-        [TOPIC_FAILURE] = USUAL_REACH_MS, [TOPIC_NODE] = MAX_REACH_MS};
+    const int reach_ms[TOPIC_KIND_COUNT] = {[TOPIC_FAILURE] = USUAL_REACH_MS,
+                                            [TOPIC_NODE] = MAX_REACH_MS};
     t.to_ms = CLAMP(end_ms, t.ended_ms, t.ended_ms + reach_ms[t.kind]);
     q->earliest_ms = MIN(q->earliest_ms, t.began_ms);
     g_array_append_val(q->topics, t);

@@ -131,6 +131,6 @@ enum control_object {
     ON_GROUP_SET = 8,
 };
 #define CODE_OBJECT(code) ((code) >> 24)
-#define CODE_FUNCTION(code) ((code)&0xffffffu)
+#define CODE_FUNCTION(code) ((code) & 0xffffffu)
 
 #endif

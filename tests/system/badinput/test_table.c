@@ -136,7 +136,7 @@ static const struct function functions[] = {
 #define F(...)
 #undef NOT_BUILT
 #define NOT_BUILT(family, name, type, returns, parameters)                                         \
-    {#name, CALLS_##returns, (uint64_t(*)(const uint64_t *))(void (*)(void))name, {{0}}},
+    {#name, CALLS_##returns, (uint64_t (*)(const uint64_t *))(void (*)(void))name, {{0}}},
 static const struct function not_built[] = {
 #include "lib/functions.def"
 };
@@ -386,15 +386,14 @@ static void wrong_text(const struct fixture *s, const struct function *f, size_t
 
 static void walk_texts(const struct fixture *s, const struct function *f, size_t i)
 {
-    static const WCHAR no_texts[][4] = {
-        {L'a', (WCHAR)0xd800},
-        {(WCHAR)0xdfff, L'b'},
-        {(WCHAR)0xdc00, (WCHAR)0xd800},
+    static const WCHAR no_texts[][4] = {{L'a', (WCHAR)0xd800},
+                                        {(WCHAR)0xdfff, L'b'},
+                                        {(WCHAR)0xdc00, (WCHAR)0xd800},
 #if __SIZEOF_WCHAR_T__ == 4
-        {L'a', (WCHAR)0xd83d, (WCHAR)0xde00},
-        {(WCHAR)0x110000},
-        {L'a', (WCHAR)0x7fffffff},
-        {(WCHAR)0xffffffff}
+                                        {L'a', (WCHAR)0xd83d, (WCHAR)0xde00},
+                                        {(WCHAR)0x110000},
+                                        {L'a', (WCHAR)0x7fffffff},
+                                        {(WCHAR)0xffffffff}
 #endif
     };
     const struct parameter *p = &f->parameters[i];

@@ -270,7 +270,7 @@ static pid_t start_share(unsigned share)
 static void print_tallies(void)
 {
     for (unsigned t = 0; t < MAX_TASKS; t++)
-        for (unsigned class = 0; class < FAULT_CLASS_COUNT; class ++) {
+        for (unsigned class = 0; class < FAULT_CLASS_COUNT; class++) {
             struct tally *tally = &long_run->tallies[t][class];
             uint64_t last = 0;
             for (unsigned i = 0; i < SHARES; i++)
@@ -436,7 +436,7 @@ void faults_run(struct fault_page *p, const struct fault_task *t)
     for (unsigned i = 0; i < WARM_UPS; i++)
         run_once(0);
     bool has_class = false, has_calls = false;
-    for (unsigned class = 0; class < FAULT_CLASS_COUNT; class ++) {
+    for (unsigned class = 0; class < FAULT_CLASS_COUNT; class++) {
         if (!(t->classes & 1u << class) || cannot_work(class))
             continue;
         page->class = class;

@@ -124,10 +124,10 @@ struct block {
 };
 
 #define ITEM(field, format, ...)                                                                   \
-    {                                                                                              \
-        .Name = (LPWSTR)L"" #field, .Format = CLUSPROP_FORMAT_##format,                            \
-        .Offset = offsetof(struct block, field), __VA_ARGS__                                       \
-    }
+    {.Name = (LPWSTR)L"" #field,                                                                   \
+     .Format = CLUSPROP_FORMAT_##format,                                                           \
+     .Offset = offsetof(struct block, field),                                                      \
+     __VA_ARGS__}
 
 static RESUTIL_ULARGEINT_DATA large_limits = {
     {.QuadPart = 7}, {.QuadPart = 5}, {.QuadPart = 1ULL << 63}};

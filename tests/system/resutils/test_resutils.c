@@ -397,7 +397,7 @@ static void test_long_list(void **state)
         DWORD syntax, size;
         WCHAR name[4];
         DWORD value[4];
-    } * items;
+    } *items;
     DWORD *list = calloc(1, sizeof(*list) + COUNT * sizeof(*items));
     const DWORD size = (DWORD)(sizeof(*list) + COUNT * sizeof(*items));
 

@@ -92,7 +92,7 @@ static void running_resource_is_found_again(void **state)
     struct rpc_context dummy =
         create_resource(&client, create_group(&client, "Kept"), "kept", DUMMY);
     start_and_wait(&client, dummy, RESOURCE_ONLINE);
-    void (*const ends[])(struct test_service * s) = {service_kill, service_halt};
+    void (*const ends[])(struct test_service *s) = {service_kill, service_halt};
     for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
         ends[i](client.service);
         service_again(client.service);

@@ -66,8 +66,8 @@ static void security_is_kept_by_its_parts(void **state)
 static void malformed_descriptors_are_refused(void **state)
 {
     /* An owner at 20, and a DACL without entries at 32. */
-    static const uint8_t valid[40] = {
-        1, 0, 4, 0x80, 20, [16] = 32, [20] = 1, 1, [27] = 1, [32] = 2, 0, 8};
+    static const uint8_t valid[40] = {1,        0, 4,        0x80,     20, [16] = 32,
+                                      [20] = 1, 1, [27] = 1, [32] = 2, 0,  8};
     static const struct {
         uint8_t at, value, size;
     } cases[] = {{0, 2, 40},  {3, 0, 40},  {4, 19, 40}, {4, 40, 40}, {4, 36, 40}, {20, 2, 40},

@@ -150,7 +150,7 @@ static int register_for_events(struct buffer *out)
 
 static void test_each_allocation_may_fail(void **state)
 {
-    static int (*const functions[])(struct buffer * out) = {
+    static int (*const functions[])(struct buffer *out) = {
         check_a_link,   fill_a_map,         fill_a_handle_table, convert_texts,
         write_json,     encode_properties,  encode_changes,      convert_wide_texts,
         encode_a_batch, register_for_events};

@@ -124,7 +124,7 @@ static void test_paths(void **state)
 static void test_utf16_round_trip(void **state)
 {
     static const char *const texts[] = {"",     "Physical Disk", "Größe",
-                                        "磁盘", "a😀b",           "\xEF\xBF\xBF"};
+                                        "磁盘", "a😀b",          "\xEF\xBF\xBF"};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         _cleanup_(buffer_fini) struct buffer b = {0};

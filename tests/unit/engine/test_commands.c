@@ -104,9 +104,7 @@ static void groups_start_in_order(void **state)
 }
 
 #define FOR(command_kind, id, other)                                                               \
-    {                                                                                              \
-        .kind = COMMAND_##command_kind, .object_id = id, .parent_id = other                        \
-    }
+    {.kind = COMMAND_##command_kind, .object_id = id, .parent_id = other}
 
 /* Each command with its line or its error. "web" runs on n1, "db" is on the paused n3, and n4 is down. */
 static void every_command_has_its_line(void **state)

@@ -8,9 +8,7 @@
 
 #define BEGAN_MS INT64_C(946684860000) /* 00:01:00 */
 #define FACT(what, from, until, ...)                                                               \
-    {                                                                                              \
-        .kind = FACT_##what, .from_ms = (from), .until_ms = (until), __VA_ARGS__                   \
-    }
+    {.kind = FACT_##what, .from_ms = (from), .until_ms = (until), __VA_ARGS__}
 #define EXIT(daemon, at, end) FACT(EXIT, at, at, .name = daemon, .value = (end))
 #define FENCED FACT(STOPPED, 6000, 60000, .value = 3000)
 #define CUT FACT(CUT_OFF, 1500, 6000), FACT(NO_QUORUM, 4000, 6000)

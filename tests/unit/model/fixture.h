@@ -87,17 +87,9 @@ const char *property_text(const struct fixture *f, const struct object *o,
 uint32_t step_with_list(struct fixture *f, struct model_command in, const struct property *list,
                         size_t count);
 #define TEXT_PROPERTY(name_, text)                                                                 \
-    {                                                                                              \
-        .name = (name_), .format = PROPERTY_SZ, .data = (text), .size = strlen(text) + 1           \
-    }
-#define DWORD_PROPERTY(name_, value)                                                               \
-    {                                                                                              \
-        .name = (name_), .format = PROPERTY_DWORD, .number = (value)                               \
-    }
-#define DEFAULT_PROPERTY(name_)                                                                    \
-    {                                                                                              \
-        .name = (name_), .format = PROPERTY_BINARY                                                 \
-    }
+    {.name = (name_), .format = PROPERTY_SZ, .data = (text), .size = strlen(text) + 1}
+#define DWORD_PROPERTY(name_, value) {.name = (name_), .format = PROPERTY_DWORD, .number = (value)}
+#define DEFAULT_PROPERTY(name_) {.name = (name_), .format = PROPERTY_BINARY}
 #define SET(f, code, kind_, type, id, ...)                                                         \
     do {                                                                                           \
         const struct property list_[] = {__VA_ARGS__};                                             \

@@ -191,7 +191,7 @@ static void some_report(struct fixture *f)
 
 static void step(struct fixture *f)
 {
-    static uint32_t (*const some[])(struct fixture * f) = {
+    static uint32_t (*const some[])(struct fixture *f) = {
         some_configuration, some_configuration, some_configuration, some_property,
         some_key,           some_key,           some_network,       some_node,
         some_type,          some_reader,        some_order};

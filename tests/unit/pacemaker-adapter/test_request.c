@@ -344,7 +344,8 @@ static void start_mixed(struct cluster *c)
 static void a_new_group_needs_an_id_and_a_name(void **state)
 {
     static const char *const fields[] = {
-        "'id':'','name':'new'", "'id':'new','name':''",
+        "'id':'','name':'new'",
+        "'id':'new','name':''",
         "'id':'new','name':'','meta':{'a':1}", /* the answer has the first of two reasons */
     };
     struct cluster *c = *state;

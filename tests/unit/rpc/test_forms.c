@@ -60,13 +60,8 @@ struct stub {
 };
 
 #define STUB(name, direction, words, ...)                                                          \
-    {                                                                                              \
-        &cmrp_op_##name, RPC_##direction, &(struct cmrp_##name){__VA_ARGS__}, words                \
-    }
-#define BYTES(text, capacity)                                                                      \
-    {                                                                                              \
-        text, sizeof(text) - 1, capacity                                                           \
-    }
+    {&cmrp_op_##name, RPC_##direction, &(struct cmrp_##name){__VA_ARGS__}, words}
+#define BYTES(text, capacity) {text, sizeof(text) - 1, capacity}
 
 /* Decodes into a copy of the stub's arguments, because a client knows the capacities of its buffers. */
 static int decode(const struct stub *s, const struct buffer *b, size_t arena_limit)

@@ -566,10 +566,7 @@ static void test_unsealed(_unused_ void **state)
 }
 
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-#define SEALED_CASE(f)                                                                             \
-    {                                                                                              \
-#f " (sealed)", f, set_up_sealing, tear_down, NULL                                         \
-    }
+#define SEALED_CASE(f) {#f " (sealed)", f, set_up_sealing, tear_down, NULL}
 
 int main(void)
 {

@@ -13,7 +13,7 @@ static const struct account {
     size_t size; /* of its texts; 0 if it does not exist */
     int groups;
     int lookup_error, result;
-} * account;
+} *account;
 
 WRAP(int, getpwnam_r, const char *name, struct passwd *entry, char *texts, size_t size,
      struct passwd **ret)
