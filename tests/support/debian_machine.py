@@ -66,8 +66,8 @@ def prepare(download: str, install: str) -> None:
 
     if os.path.exists(PREPARED):
         os.unlink(PREPARED)
-    # The system's clone stays at the commit of its first run.
-    bare(SUITE, "sh", "-c", read(f"{SOURCE}/tools/setup"), "setup", "program")
+    # The system's clone stays at the commit of its first run. It builds nothing, so any compiler will do.
+    bare(SUITE, "env", "CC=cc", "sh", "-c", read(f"{SOURCE}/tools/setup"), "tools/setup", "program")
     bare(SUITE, "sh", "-ec", download)
     bare("--offline", SUITE, "sh", "-ec", install)
     write(PREPARED)
