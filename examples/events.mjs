@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
 // Prints the cluster's events as lines of JSON, and continues after an interruption without a gap:
 //   node events.mjs 'http://localhost:12587/api/v1/events?initial=1&filter=group.*'
-// In a browser, EventSource does all of this.
+// It needs Node.js 26. In a browser, EventSource does all of this.
+import { setTimeout } from "node:timers/promises";
+
 const url = new URL(process.argv[2]);
-for (let last = ""; ; await new Promise((resume) => setTimeout(resume, 1000))) {
+for (let last = ""; ; await setTimeout(1000)) {
   const response = await fetch(url, { headers: { "Last-Event-ID": last } }).catch(() => null);
   if (!response) continue;
   if (response.status >= 400 && response.status < 500) throw new Error(`refused: ${response.status}`); // 410: the position is gone

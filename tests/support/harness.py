@@ -2,7 +2,9 @@
 """The basis of every Python test: paths, the time limit, waiting and skipping. A test runs as `test_NAME.py BUILD [TEST...]`."""
 
 import os
+import re
 import shutil
+import subprocess
 import sys
 import time
 import unittest
@@ -38,6 +40,20 @@ def need(*programs):
     for program in programs:
         if not shutil.which(program):
             skip(f"this test needs {program}; tools/setup installs it")
+
+
+def version_of(program):
+    """Returns the numbers of a program's version, or () if it is not installed."""
+    if not shutil.which(program):
+        return ()
+    said = subprocess.check_output([program, "--version"], text=True)
+    return tuple(map(int, re.search(r"\d+(\.\d+)+", said)[0].split(".")))
+
+
+def compilers():
+    """Returns the variables with which Meson finds the compilers that `make` uses."""
+    return {name: subprocess.check_output([f"{SOURCE}/tools/compiler", language], text=True).strip()
+            for name, language in (("CC", "c"), ("CXX", "c++"))}
 
 
 class NoVerdict(Exception):

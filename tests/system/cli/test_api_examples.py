@@ -9,7 +9,7 @@ import subprocess
 
 from commands import CliTest
 from gateway import Gateway
-from harness import BUILD, LIMIT, SOURCE, main, need
+from harness import BUILD, LIMIT, SOURCE, main, need, version_of
 
 
 class Examples(CliTest):
@@ -21,8 +21,12 @@ class Examples(CliTest):
         self.do("group create first")
         gateway = Gateway(self)
         url = gateway.url + "api/v1/events?initial=1&filter=group.added"
-        programs = [self.spawn_program(*command, url, env=env) for command in
-                    ([f"{SOURCE}/examples/events.sh"], [f"{service.folder}/events"], ["node", f"{SOURCE}/examples/events.mjs"])]
+        commands = [[f"{SOURCE}/examples/events.sh"], [f"{service.folder}/events"]]
+        with self.subTest("events.mjs"):
+            if version_of("node") < (26,):
+                self.skipTest("this example needs Node.js 26, which Debian lacks")
+            commands.append(["node", f"{SOURCE}/examples/events.mjs"])
+        programs = [self.spawn_program(*command, url, env=env) for command in commands]
 
         def expect(*names):
             for program in programs:
@@ -48,5 +52,5 @@ class Examples(CliTest):
 
 
 if __name__ == "__main__":
-    need("curl", "go", "node")
+    need("curl", "go")
     main()
