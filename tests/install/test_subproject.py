@@ -8,7 +8,7 @@ import tempfile
 import unittest
 
 from files import code_blocks, shell, write
-from harness import SOURCE, main
+from harness import SOURCE, compilers, main
 
 UTILITIES = """#include <windows.h>
 #include <clusapi.h>
@@ -30,7 +30,7 @@ class Subproject(unittest.TestCase):
         # Meson must not take a library that is installed on this machine.
         for command in ("setup --wrap-mode=forcefallback --prefix=/usr --libdir=lib build", "test -C build",
                         f"install -C build --quiet --destdir={folder}/installed"):
-            subprocess.run(["meson", *command.split()], cwd=folder, check=True)
+            subprocess.run(["meson", *command.split()], cwd=folder, env={**os.environ, **compilers()}, check=True)
         usr = f"{folder}/installed/usr"
         self.assertEqual(sorted(shell(f"find {usr} ! -type d -printf '%P '").split()),
                          ["bin/program", "lib/libclusapi.so", "lib/libclusapi.so.0", f"lib/libclusapi.so.{os.environ['VERSION']}"])

@@ -12,7 +12,7 @@ foreach width : [['32', []], ['16', ['-fshort-wchar']]]
 endforeach
 
 test('compile-headers', find_program('compile-headers'),
-  args: [headers_include, meson.project_source_root() / 'src' / 'windows'],
+  args: meson.project_source_root(),
   suite: 'headers', timeout: 120)
 test('compare-headers', find_program('compare-headers'),
   args: [headers_include, meson.get_compiler('c').cmd_array()],
@@ -20,9 +20,13 @@ test('compare-headers', find_program('compare-headers'),
 test('functions', find_program('check-functions'), args: [meson.project_source_root(), clusapi_lib, resutils_lib],
   suite: 'headers', timeout: 60)
 # Sanitizers and clang change what the debug information says, not the interface.
-if get_option('b_sanitize') == 'none' and meson.get_compiler('c').get_id() == 'gcc'
-  foreach name, library : {'abi': [clusapi_lib, 'libclusapi.abi'], 'abi-resutils': [resutils_lib, 'libresutils.abi']}
+has_comparable_abi = get_option('b_sanitize') == 'none' and cc.get_id() == 'gcc'
+foreach name, library : {'abi': [clusapi_lib, 'libclusapi.abi'], 'abi-resutils': [resutils_lib, 'libresutils.abi']}
+  if has_comparable_abi
     test(name, find_program('check-abi'), args: [library[0], files(library[1]), headers_include],
       suite: 'headers', timeout: 60)
-  endforeach
-endif
+  else
+    test(name, find_program('sh'), args: ['-c', 'echo "skipped: the stored interface is that of GCC without sanitizers"; exit 77'],
+      suite: 'headers')
+  endif
+endforeach

@@ -10,9 +10,9 @@ import subprocess
 import tempfile
 import unittest
 
-from harness import SOURCE, main
+from harness import SOURCE, compilers, main
 
-PROGRAMS = "cc as ld meson ninja pkg-config python3 bash jq dirname".split()
+PROGRAMS = [compilers()["CC"], *"as ld meson ninja pkg-config python3 bash jq dirname".split()]
 
 
 class Parts(unittest.TestCase):
@@ -28,7 +28,7 @@ class Parts(unittest.TestCase):
         for name, path in files.items():
             if name.removesuffix(".pc") not in libraries:
                 os.symlink(path, f"{self.folder}/pkgconfig/{name}")
-        return {"PATH": "/usr/bin:/bin", "PKG_CONFIG_LIBDIR": f"{self.folder}/pkgconfig", "CMAKE": "false"}
+        return {**compilers(), "PATH": "/usr/local/bin:/usr/bin:/bin", "PKG_CONFIG_LIBDIR": f"{self.folder}/pkgconfig", "CMAKE": "false"}
 
     def run_setup(self, programs, environment):
         os.mkdir(f"{self.folder}/bin")
@@ -53,6 +53,11 @@ class Parts(unittest.TestCase):
         result = self.run_setup(set(PROGRAMS) - {"meson"}, self.environment_without())
         self.assertEqual(result.returncode, 1)
         self.assertTrue(result.stderr.endswith("programs that the build needs: meson\n"), result.stderr)
+
+    def test_setup_fails_without_a_new_compiler(self):
+        result = self.run_setup(PROGRAMS[1:], {**self.environment_without(), "CC": ""})
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("programs that the build needs: GCC 16 or clang 22\n", result.stderr)
 
     def test_command_line_without_the_service(self):
         left_out, installed = self.configure(self.environment_without("libsystemd", "libmicrohttpd"))

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""On a processor or a kernel that ClusPort does not support, one message says so: test_refusals.py BUILD"""
+"""On a processor, a compiler or a kernel that ClusPort does not support, one message says so: test_refusals.py BUILD"""
 
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
 
-from harness import BUILD, CLUSPORT, LIMIT, SOURCE, main, need
+from files import write_script
+from harness import BUILD, CLUSPORT, LIMIT, SOURCE, compilers, main, need
 from service import Service
 
 OLD_LINUX = f"{BUILD}/tests/compat/portability/linux-5-14"
@@ -23,7 +25,7 @@ class Processors(unittest.TestCase):
     def test_build(self):
         for name, value in ("__BYTE_ORDER__", "__ORDER_BIG_ENDIAN__"), ("__SIZEOF_POINTER__", 4):
             with self.subTest(name), tempfile.TemporaryDirectory(prefix="clusport-refusal-") as folder:
-                result = run("env", f"CFLAGS=-U{name} -D{name}={value}", "meson", "setup", folder, SOURCE)
+                result = run("env", f"CC={compilers()['CC']}", f"CFLAGS=-U{name} -D{name}={value}", "meson", "setup", folder, SOURCE)
                 self.assertEqual(result.returncode, 1)
                 self.assertRegex(result.stdout, "ERROR: .*needs a 64-bit little-endian system")
 
@@ -31,6 +33,29 @@ class Processors(unittest.TestCase):
         for difference in "sys.byteorder = 'big'", "sys.maxsize = 2 ** 31 - 1":
             result = run(sys.executable, "-c", f"import ctypes, sys; {difference}; import clusport")
             self.assertIn("ImportError: ClusPort needs a 64-bit Python on a little-endian system", result.stderr)
+
+
+class Compilers(unittest.TestCase):
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="clusport-refusal-"))
+        # Meson asks for the version, and tools/compiler reads the macro.
+        self.old = write_script(f"{self.folder}/cc", '[ "$1" != --version ] || { echo "clang version 21.1.0" && exit; }\n'
+                                f'exec {shutil.which("clang-22")} -w -U__clang_major__ -D__clang_major__=21 "$@"')
+
+    def test_build(self):
+        result = run("env", f"CC={self.old}", "meson", "setup", f"{self.folder}/build", SOURCE)
+        self.assertEqual(result.returncode, 1)
+        self.assertRegex(result.stdout, f'ERROR: .*needs GCC 16 or clang 22, but "{self.old}" is clang 21')
+
+    def test_choice(self):
+        def choose(*variables):
+            result = run("env", "-i", f"PATH={self.folder}", *variables, f"{SOURCE}/tools/compiler")
+            return result.returncode, result.stdout
+
+        self.assertEqual(choose(), (1, "cc\n"))
+        os.symlink(shutil.which("clang-22"), f"{self.folder}/clang-22")
+        self.assertEqual(choose(), (0, "clang-22\n"))
+        self.assertEqual(choose("CC=ccache other"), (0, "ccache other\n"))
 
 
 class Kernels(unittest.TestCase):
@@ -56,5 +81,5 @@ class Kernels(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    need("crm_simulate")
+    need("crm_simulate", "clang-22")
     main()

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""No installed program calls a function that glibc 2.31 or systemd 247 lacks, unless it has a substitute: test_symbols.py BUILD"""
+"""No installed program calls a function that glibc 2.31 or systemd 247 lacks, unless it has a substitute, and none
+needs a library of the compiler: test_symbols.py BUILD"""
 
 import json
 import os
@@ -19,11 +20,19 @@ SUBSTITUTED = {"pidfd_getfd", "pidfd_open", "pidfd_send_signal", "posix_spawn_fi
 
 
 class Symbols(unittest.TestCase):
+    def setUp(self):
+        self.programs = [path for target in json.loads(read(f"{BUILD}/meson-info/intro-targets.json")) for path in target["filename"]
+                         if target["installed"] and os.path.exists(path) and target["type"] in ("executable", "shared library", "shared module")]
+        self.assertLessEqual({"clusport", "clusportd", ".attend"}, set(map(os.path.basename, self.programs)))
+
+    def test_nothing_needs_the_compiler(self):
+        for program in self.programs:
+            dynamic = subprocess.check_output(["readelf", "--dynamic", program], text=True)
+            self.assertNotRegex(dynamic, r"\[lib(gcc|stdc\+\+|c\+\+|atomic|ssp|unwind|clang)", program)
+            self.assertNotRegex(dynamic, r"PATH\).*[[:]/.*(gcc|llvm)", program)
+
     def test_nothing_is_too_new(self):
-        programs = [path for target in json.loads(read(f"{BUILD}/meson-info/intro-targets.json")) for path in target["filename"]
-                    if target["installed"] and os.path.exists(path) and target["type"] in ("executable", "shared library", "shared module")]
-        self.assertLessEqual({"clusport", "clusportd", ".attend"}, set(map(os.path.basename, programs)))
-        for program in programs:
+        for program in self.programs:
             imports = subprocess.check_output(["nm", "--dynamic", "--undefined-only", program], text=True)
             versions = re.findall(r"(\w+)@+(GLIBC|LIBSYSTEMD)_([\d.]+)", imports)
             self.assertTrue(versions, program)

@@ -7,7 +7,7 @@ import subprocess
 import sys
 import time
 
-from harness import SOURCE
+from harness import SOURCE, compilers
 from version import Version
 
 CACHE = os.path.join(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"), "clusport")
@@ -71,8 +71,8 @@ class Release(Version):
             archive = git("archive", self.commit, stdout=subprocess.PIPE).stdout
             subprocess.run(["tar", "-x", "-C", self.source], input=archive, check=True)
             if not os.path.exists(os.path.join(self.build, "build.ninja")):
-                run_logged(log, "meson", "setup", "-Dprefix=/usr", f"-Dtests={str(self.is_previous).lower()}",
-                           self.build, self.source)
+                run_logged(log, "env", *map("=".join, compilers().items()), "meson", "setup", "-Dprefix=/usr",
+                           f"-Dtests={str(self.is_previous).lower()}", self.build, self.source)
             run_logged(log, "ninja", "-C", self.build)
             print(f"Built it in {time.monotonic() - start:.0f} s", flush=True)
             with open(ready, "w", encoding="utf-8"):

@@ -29,7 +29,9 @@ def is_product(file: str) -> bool:
 
 def build_tree(source: Path, build: Path, options: list[str]) -> None:
     if not (build / "build.ninja").exists():
-        subprocess.run(["meson", "setup", build, source, "-Dtests=true", "-Dprefix=/usr", "-Doptimization=0", *options], check=True)
+        cc, cxx = (subprocess.check_output([source / "tools/compiler", language], text=True).strip() for language in ("c", "c++"))
+        subprocess.run(["meson", "setup", build, source, "-Dtests=true", "-Dprefix=/usr", "-Doptimization=0", *options],
+                       env={**os.environ, "CC": cc, "CXX": cxx}, check=True)
     subprocess.run(["ninja", "-C", build, f"-j{os.cpu_count()}"], check=True)
 
 
