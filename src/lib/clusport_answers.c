@@ -34,17 +34,11 @@ static uint32_t get_forecast(HCLUSTER handle, DWORD max_wait, DWORD flags, LPSTR
         return ERR_INVALID_HANDLE;
     if (!ret || flags & ~(DWORD)(CLUSPORT_FORECAST_FOLDED | CLUSPORT_FORECAST_NO_SINGLE_GROUPS))
         return ERR_INVALID_PARAMETER;
-    if (flags) {
-        struct private_GetForecastEx a = {.max_wait = max_wait,
-                                          .may_fold = !!(flags & CLUSPORT_FORECAST_FOLDED),
-                                          .skips_single_groups =
-                                              !!(flags & CLUSPORT_FORECAST_NO_SINGLE_GROUPS)};
-        const uint32_t error = object_ask(cluster, &private_op_GetForecastEx, &a, &arena);
-        if (error != ERR_RPC_S_PROCNUM_OUT_OF_RANGE) /* 1.7.0 lacks it */
-            return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ret);
-    }
-    struct private_GetForecast a = {.max_wait = max_wait};
-    const uint32_t error = object_ask(cluster, &private_op_GetForecast, &a, &arena);
+    struct private_GetForecastEx a = {.max_wait = max_wait,
+                                      .may_fold = !!(flags & CLUSPORT_FORECAST_FOLDED),
+                                      .skips_single_groups =
+                                          !!(flags & CLUSPORT_FORECAST_NO_SINGLE_GROUPS)};
+    const uint32_t error = object_ask(cluster, &private_op_GetForecastEx, &a, &arena);
     return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ret);
 }
 

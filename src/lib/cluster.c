@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "change/property_list.h"
 #include "lib/api.h"
 #include "windows/last_error.h"
 #include "windows/wide.h"
@@ -11,7 +10,6 @@
 /* The cluster, its nodes and network interfaces. */
 
 #define STATE_FOLDER "/var/lib/clusport"
-#define NODE_PROPERTIES_CAPACITY (64u << 10)
 
 /* ---- opening and closing ---- */
 
@@ -273,20 +271,6 @@ HNODE WINAPI OpenClusterNodeById(HCLUSTER hCluster, DWORD nodeId)
 
 /* ---- pause and resume ---- */
 
-/* Returns whether a resource may still run on a node whose drain the service has accepted. */
-static bool is_drain_unfinished(HNODE node, struct rpc_arena *arena)
-{
-    _cleanup_(property_table_fini) struct property_table properties = {0};
-    struct cmrp_NodeControl a = {.code = CLUSCTL_NODE_GET_RO_COMMON_PROPERTIES,
-                                 .output.capacity = NODE_PROPERTIES_CAPACITY};
-    if (api_call(node, LIB_HANDLE_NODE, &cmrp_op_NodeControl, &a, arena) != ERROR_SUCCESS ||
-        property_list_decode(a.output.data, a.output.size, &properties) < 0)
-        return true;
-    const struct property *status = property_find(&properties, "NodeDrainStatus");
-    return status &&
-           (status->number == NodeDrainStatusInProgress || status->number == NodeDrainStatusFailed);
-}
-
 DWORD WINAPI PauseClusterNodeEx(HNODE hNode, BOOL bDrainNode, DWORD dwPauseFlags,
                                 HNODE hNodeDrainTarget)
 {
@@ -301,13 +285,7 @@ DWORD WINAPI PauseClusterNodeEx(HNODE hNode, BOOL bDrainNode, DWORD dwPauseFlags
         error = api_call_with(hNode, LIB_HANDLE_NODE, hNodeDrainTarget, LIB_HANDLE_NODE,
                               &cmrp_op_PauseNodeWithDrainTarget, &a, &arena);
     }
-    /* A service of release 1.7 answers an unfinished drain with success. */
-    if (error != ERROR_SUCCESS || !bDrainNode)
-        return error;
-    const char *warning = arena.reason;
-    const bool is_unfinished = is_drain_unfinished(hNode, &arena);
-    reason_set(warning ? warning : "");
-    return is_unfinished ? ERROR_IO_PENDING : ERROR_SUCCESS;
+    return error;
 }
 
 DWORD WINAPI ResumeClusterNodeEx(HNODE hNode, CLUSTER_NODE_RESUME_FAILBACK_TYPE eResumeFailbackType,

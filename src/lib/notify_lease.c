@@ -113,12 +113,7 @@ uint32_t notify_read_feed_state(struct session *s, uint64_t generation,
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct private_FeedState a = {0};
-    uint32_t error = call_on_connection(s, generation, &private_op_FeedState, &a, &arena);
-    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) { /* 1.7.0 lacks it */
-        struct private_FeedHead head = {0};
-        error = call_on_connection(s, generation, &private_op_FeedHead, &head, &arena);
-        a = (struct private_FeedState){.revision = head.revision, .knows_states = head.quorate};
-    }
+    const uint32_t error = call_on_connection(s, generation, &private_op_FeedState, &a, &arena);
     if (error != 0)
         return error;
     *ret =

@@ -13,6 +13,13 @@ _Static_assert(ClusportPartExpression + 1 == PART_GROUP_ID &&
                    ClusportPartValue + 1 == PART_LIST_END,
                "the parts have the numbers of the API");
 
+struct objects_answer {
+    uint64_t revision;
+    bool has_quorum;
+    uint32_t counts[OBJECT_QUORUM + 1]; /* by type */
+    struct buffer texts;                /* begins with room for a CLUSPORT_OBJECTS */
+};
+
 /* Each object has at least one byte, so the counts cannot claim more memory than the page has. */
 static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct objects_answer *answer,
                                     uint32_t *ret_count)
@@ -81,9 +88,7 @@ static uint32_t read_queried_objects(struct api_object *cluster, const struct ob
     if (error == ERR_CAN_NOT_COMPLETE)
         reason_set(
             "the answer is very large, and the cluster keeps changing; select fewer objects");
-    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE /* 1.7.0 lacks it */
-               ? read_objects_one_by_one(cluster, q, selection, ret)
-               : error;
+    return error;
 }
 
 /* The buffer becomes the caller's memory. It has a place for the struct, the strings, and then the

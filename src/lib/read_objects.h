@@ -12,15 +12,4 @@
 uint32_t read_objects(struct api_object *cluster, const struct object_query *q,
                       const struct selection *selection, CLUSPORT_OBJECTS **ret);
 
-struct objects_answer {
-    uint64_t revision;
-    bool has_quorum;
-    uint32_t counts[OBJECT_QUORUM + 1]; /* by type */
-    struct buffer texts;                /* begins with room for a CLUSPORT_OBJECTS */
-};
-
-/* Fills a new answer from the operations of a service of 1.7.0. Returns a Win32 code. */
-uint32_t read_objects_one_by_one(struct api_object *cluster, const struct object_query *q,
-                                 const struct selection *selection, struct objects_answer *ret);
-
 #endif

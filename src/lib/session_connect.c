@@ -22,8 +22,7 @@ void attempt_result_fini(struct attempt_result *f)
     *f = (struct attempt_result){0};
 }
 
-/* Refuses a service that this library does not work with, and says what to upgrade. A service of
- * release 1.7 names no release while it has no leader, and is accepted then. */
+/* Refuses a service that this library does not work with, and says what to upgrade. */
 static uint32_t check_service_release(struct rpc_client *client, char reason[RPC_LOGIN_REASON_SIZE])
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};

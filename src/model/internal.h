@@ -36,7 +36,6 @@ struct model {
     bool in_batch;               /* changes of the registry belong to a batch */
 
     bool group_states_are_reported; /* if false, group_refresh() derives the states */
-    bool allows_key_parts;          /* see model_allow_key_parts() */
     bool checking;                  /* see model_check() */
 
     struct pointer_list loading; /* load.c: objects that wait for model_load_done() */
@@ -152,8 +151,7 @@ void dependency_unlink(struct model *m, struct resource *r, struct resource *pro
 
 /* registry_part.c */
 /* Returns the part for a new value with this name and size. */
-size_t registry_part_next(const struct model *m, const struct registry_key *k, const char *name,
-                          size_t size);
+size_t registry_part_next(const struct registry_key *k, const char *name, size_t size);
 int registry_part_add(struct registry_key *k,
                       size_t part); /* adds the map's last value to the part; 0, -ENOMEM */
 void registry_part_remove(struct registry_key *k,

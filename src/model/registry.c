@@ -363,7 +363,7 @@ void registry_set(struct model *m, const char *path, const struct registry_comma
                   value_registry(in->type, in->data, in->size));
     const size_t rest = k->size - value_cost(k, old);
     registry_part_arrange(m, k, 0);
-    const size_t part = registry_part_next(m, k, in->name, in->size);
+    const size_t part = registry_part_next(k, in->name, in->size);
     check_result(m, registry_put(k, in->name, in->type, in->data, in->size, part));
     const struct registry_value *v = map_get(k->values, in->name);
     if (v)

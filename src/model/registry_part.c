@@ -8,10 +8,7 @@
  * row, so a row has a limited number of values and bytes, or one large value. The first values are
  * in the key's own row, part 0, and the others in rows of parts. Each change writes part 0 too, so
  * it has no large value. Values keep the order in which they were set, so those of a part are
- * neighbours.
- *
- * A follower of release 1.7.0 mixes up the values when it gets single parts, and can lose some. So
- * in a cluster a key stays in one row until model_allow_key_parts(). */
+ * neighbours. */
 
 #define PART_VALUES 128
 #define PART_BYTES (32u << 10)
@@ -65,16 +62,6 @@ void registry_part_remove(struct registry_key *k, const struct registry_value *v
         k->parts[v->part] = registry_part_following(k, first);
 }
 
-void model_allow_key_parts(struct model *m, bool is_allowed)
-{
-    m->allows_key_parts = is_allowed;
-}
-
-static bool keeps_keys_whole(const struct model *m)
-{
-    return m->cluster && m->cluster->is_mirror && !m->allows_key_parts;
-}
-
 /* The content of a part. */
 struct part_fill {
     size_t values, bytes;
@@ -103,11 +90,8 @@ static bool part_can_take(size_t part, struct part_fill fill, size_t size)
            (fill.values < PART_VALUES && fill.bytes + size <= PART_BYTES);
 }
 
-size_t registry_part_next(const struct model *m, const struct registry_key *k, const char *name,
-                          size_t size)
+size_t registry_part_next(const struct registry_key *k, const char *name, size_t size)
 {
-    if (keeps_keys_whole(m))
-        return 0;
     const size_t last = k->part_count > 0 ? k->part_count - 1 : 0;
     return k->last_part_size < PART_VALUES &&
                    part_can_take(last, measure_part(k, last), size_in_part(name, size))
@@ -144,14 +128,14 @@ static bool has_sparse_parts(const struct registry_key *k)
 }
 
 /* Gives each value its part. Returns the content of the last one, and its number in *ret_last. */
-static struct part_fill number_parts(struct registry_key *k, bool is_whole, size_t *ret_last)
+static struct part_fill number_parts(struct registry_key *k, size_t *ret_last)
 {
     struct part_fill fill = {0};
     size_t part = 0;
     for (struct map_entry *e = map_first(k->values); e; e = map_next(k->values, e)) {
         struct registry_value *v = e->value;
         const size_t size = size_in_part(v->name, v->size);
-        if (!is_whole && !part_can_take(part, fill, size)) {
+        if (!part_can_take(part, fill, size)) {
             part++;
             fill = (struct part_fill){0};
         }
@@ -163,18 +147,15 @@ static struct part_fill number_parts(struct registry_key *k, bool is_whole, size
     return fill;
 }
 
-/* Redistributes the values if the key may now be split or no longer, if values have grown, or after
- * many deletions. */
+/* Redistributes the values if they have grown, or after many deletions. */
 void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed)
 {
-    const bool is_whole = keeps_keys_whole(m);
-    if (is_whole ? k->part_count <= 1
-                 : !is_part_overfull(k, 0) && !is_part_overfull(k, changed) && !has_sparse_parts(k))
+    if (!is_part_overfull(k, 0) && !is_part_overfull(k, changed) && !has_sparse_parts(k))
         return;
     registry_part_touch_all(m, k);
     registry_part_forget(k);
     size_t last;
-    const struct part_fill fill = number_parts(k, is_whole, &last);
+    const struct part_fill fill = number_parts(k, &last);
     k->parts = check_memory(m, calloc(last + 1, sizeof(*k->parts)));
     if (!k->parts)
         return;

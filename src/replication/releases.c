@@ -25,7 +25,6 @@ void releases_on_greeting(struct replica *r, uint32_t from, const struct message
 {
     struct greetings *g = &r->greetings;
     struct greeting heard = {.node = from, .release = m->release, .has_served = m->has_served};
-    node_set_put(&g->named, from, m->release.own != 0);
     if (from == r->self)
         return;
     if (!heard.release.own && m->keeps_leader)
@@ -35,20 +34,6 @@ void releases_on_greeting(struct replica *r, uint32_t from, const struct message
         i++;
     g->items[i] = heard;
     g->count = MAX(g->count, i + 1);
-}
-
-/* An absent node counts too, because it may return for an entry that is made now. */
-bool replica_has_only_named_releases(const struct replica *r)
-{
-    for (size_t i = 0; i < r->configured_count; i++)
-        if (r->configured[i] != r->self && !node_set_has(&r->greetings.named, r->configured[i]))
-            return false;
-    for (size_t i = 0; i < r->node_count; i++) {
-        const struct candidate *c = candidate_of(r, r->nodes[i]);
-        if (r->nodes[i] != r->self && !(c && c->hello.release.own))
-            return false;
-    }
-    return true;
 }
 
 static bool is_too_old_for(const struct greeting *a, const struct greeting *b)

@@ -164,9 +164,6 @@ struct replication_methods {
     void (*set_lagging)(struct replication *r, bool lags);
     /* Returns whether a batch has waited for a disk, of any node, for REPLICATION_STALL_S. */
     bool (*is_stalled)(const struct replication *r);
-    /* Returns whether no node of release 1.7.0 can get the next batch. It is NULL for a single
-     * node. */
-    bool (*has_only_later_nodes)(const struct replication *r);
     /* Returns the primary's node id, or 0 if there is none or this node has no peers. */
     uint32_t (*leader)(const struct replication *r);
     /* Tells what is known of another node. It is NULL for a single node. */

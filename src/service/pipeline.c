@@ -344,9 +344,6 @@ static void on_execute(void *context, uint64_t number, const struct model_comman
         pipeline_answer(p, number, p->refusal, p->refusal_reason);
         return;
     }
-    const struct replication_methods *methods = p->replication->methods;
-    model_allow_key_parts(p->model, !methods->has_only_later_nodes ||
-                                        methods->has_only_later_nodes(p->replication));
     free(TAKE_PTR(p->reason));
     const uint32_t code = evicts_needed_node(p, in)
                               ? ERR_CANT_EVICT_ACTIVE_NODE

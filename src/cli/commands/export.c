@@ -228,24 +228,13 @@ static void put_resource_dependencies(struct script *s, const char *const *r)
             put_dependency(s, command, r[NAME], provider);
 }
 
-/* Writes the resources, and then their dependencies. Returns an exit code. */
-static int put_resources(struct script *s, const char *group, const char *names)
+/* Writes the resources, and then their dependencies. They were read at the group's revision. */
+static void put_resources(struct script *s, const char *group, const char *names)
 {
-    int exit_code = EXIT_DONE;
-    for (const char *name = names; *name; name = next_listed(name)) {
-        const char *const *r = map_get(s->objects.resources, name);
-        if (r)
-            put_resource(s, group, r);
-        else /* a service of 1.7.0 does not answer from one revision */
-            exit_code =
-                cli_fail(s->cli, ERROR_SUCCESS, "resource '%s' has just changed; try again", name);
-    }
-    for (const char *name = names; *name; name = next_listed(name)) {
-        const char *const *r = map_get(s->objects.resources, name);
-        if (r)
-            put_resource_dependencies(s, r);
-    }
-    return exit_code;
+    for (const char *name = names; *name; name = next_listed(name))
+        put_resource(s, group, map_get(s->objects.resources, name));
+    for (const char *name = names; *name; name = next_listed(name))
+        put_resource_dependencies(s, map_get(s->objects.resources, name));
 }
 
 /* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates
@@ -283,7 +272,8 @@ static int export_group(struct script *s, const char *name, bool is_implied)
         end_command_with_pairs(s);
     }
     put_masked_values(s);
-    return put_resources(s, name, g[RESOURCES]);
+    put_resources(s, name, g[RESOURCES]);
+    return EXIT_DONE;
 }
 
 /* Writes the group's dependencies, after all groups are created. Omits those on groups that are not

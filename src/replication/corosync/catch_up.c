@@ -10,9 +10,6 @@
 /* A node that returns asks for the entries that its journal lacks. The primary sends a copy in
  * parts (copy.c), and jobs.c imports them one after the other. */
 
-/* Without this flag a primary of 1.7.0 sends only the changes after a restore. */
-#define COPY_TAKES_GAPS 1u
-
 void catch_up_ask(struct corosync_replication *c)
 {
     if (c->catch_up.has_asked || !replica_needs_copy(c->replica))
@@ -26,7 +23,6 @@ void catch_up_ask(struct corosync_replication *c)
     buffer_append_u64(&m, info.published);
     buffer_append_u64(&m, revision);
     buffer_append_u32(&m, ++c->catch_up.copy_number);
-    buffer_append_u32(&m, COPY_TAKES_GAPS);
     channel_send(c->channel, &m, false);
     c->catch_up.has_asked = true;
     log_info("catching_up after_revision=%" PRIu64, revision);

@@ -18,10 +18,9 @@
 #define MAX_MESSAGE (256u << 20)
 
 /* Each part begins with a word of these flags. A member that has missed the first part skips the
- * rest, and all members drop incomplete messages when the members change. PART_RECEIPTS says that
- * the sender sends receipts (backlog.h). A receipt is an empty part that is neither first nor last,
- * so it changes no message. */
-enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4, PART_RECEIPTS = 8 };
+ * rest, and all members drop incomplete messages when the members change. A receipt (backlog.h) is an
+ * empty part that is neither first nor last, so it changes no message. */
+enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4 };
 
 struct outgoing {
     struct outgoing *next;
@@ -60,7 +59,7 @@ struct channel {
 
 static int send_receipt(struct channel *c)
 {
-    uint32_t word = htole32(PART_RECEIPTS);
+    uint32_t word = 0;
     int r =
         c->methods->send(c->group, &(struct iovec){.iov_base = &word, .iov_len = sizeof(word)}, 1);
     c->owes_receipt = r < 0;
@@ -77,7 +76,7 @@ static int send_next_part(struct channel *c, struct send_queue *q, bool is_bulk)
         return -EAGAIN;
     uint32_t word = (o->sent == 0 ? PART_FIRST : 0) | (is_bulk ? PART_BULK : 0) |
                     (o->sent + size == o->data.size ? PART_LAST : 0);
-    word = htole32(word | PART_RECEIPTS);
+    word = htole32(word);
     const struct iovec parts[] = {
         {.iov_base = &word, .iov_len = sizeof(word)},
         {.iov_base = size > 0 ? o->data.data + o->sent : NULL, .iov_len = size}};
@@ -140,7 +139,7 @@ void channel_send(struct channel *c, struct buffer *message, bool is_bulk)
 
 bool channel_send_now(struct channel *c, const struct buffer *message)
 {
-    uint32_t word = htole32(PART_FIRST | PART_LAST | PART_RECEIPTS);
+    uint32_t word = htole32(PART_FIRST | PART_LAST);
     const struct iovec parts[] = {{.iov_base = &word, .iov_len = sizeof(word)},
                                   {.iov_base = message->data, .iov_len = message->size}};
     PRE(message->size <= PART_SIZE);

@@ -229,12 +229,6 @@ static void corosync_set_able(struct replication *r, bool is_able)
     leader_set_able(corosync_of(r), is_able);
 }
 
-static bool corosync_has_only_later_nodes(const struct replication *r)
-{
-    const struct corosync_replication *c = corosync_of(r);
-    return c->replica && replica_has_only_named_releases(c->replica);
-}
-
 static bool corosync_leave(struct replication *r)
 {
     channel_set_on(corosync_of(r)->channel, false);
@@ -341,32 +335,31 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                 const struct replication_host *host, struct replication **ret,
                                 char **ret_error)
 {
-    static const struct replication_methods methods = {
-        .store = corosync_store,
-        .reload = corosync_reload,
-        .free = corosync_free,
-        .request = corosync_request,
-        .identify = corosync_identify,
-        .withdraw = corosync_withdraw,
-        .call = corosync_call,
-        .reply = corosync_reply,
-        .answer = corosync_answer,
-        .adopt = corosync_adopt,
-        .has_answers = corosync_has_answers,
-        .fenced = corosync_fenced,
-        .fenced_without_proof = corosync_fenced_without_proof,
-        .set_able = corosync_set_able,
-        .set_quorum = leader_set_quorum,
-        .set_lagging = heartbeat_set_lagging,
-        .is_stalled = heartbeat_is_stalled,
-        .has_only_later_nodes = corosync_has_only_later_nodes,
-        .leader = corosync_leader,
-        .find_peer = membership_find_peer,
-        .needs = corosync_needs,
-        .describe = corosync_describe,
-        .recover = corosync_recover,
-        .restore = corosync_restore,
-        .leave = corosync_leave};
+    static const struct replication_methods methods = {.store = corosync_store,
+                                                       .reload = corosync_reload,
+                                                       .free = corosync_free,
+                                                       .request = corosync_request,
+                                                       .identify = corosync_identify,
+                                                       .withdraw = corosync_withdraw,
+                                                       .call = corosync_call,
+                                                       .reply = corosync_reply,
+                                                       .answer = corosync_answer,
+                                                       .adopt = corosync_adopt,
+                                                       .has_answers = corosync_has_answers,
+                                                       .fenced = corosync_fenced,
+                                                       .fenced_without_proof =
+                                                           corosync_fenced_without_proof,
+                                                       .set_able = corosync_set_able,
+                                                       .set_quorum = leader_set_quorum,
+                                                       .set_lagging = heartbeat_set_lagging,
+                                                       .is_stalled = heartbeat_is_stalled,
+                                                       .leader = corosync_leader,
+                                                       .find_peer = membership_find_peer,
+                                                       .needs = corosync_needs,
+                                                       .describe = corosync_describe,
+                                                       .recover = corosync_recover,
+                                                       .restore = corosync_restore,
+                                                       .leave = corosync_leave};
     const struct group_methods *group = NULL;
     int r = group_load(options->module, &group, ret_error);
     if (r < 0)

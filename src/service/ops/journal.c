@@ -140,13 +140,6 @@ PRIVATE_OPERATION(FeedState)
 PRIVATE_OPERATION(FeedHead)
 {
     const struct feed *feed = pipeline_feed(r->service->pipeline);
-    /* A library that has mapped the feed asks only if it is of 1.7.0. It takes any reply to mean
-     * that its ports are current. */
-    if (r->client->wake && !pipeline_has_present_states(r->service->pipeline) &&
-        pipeline_feed_obstacle(r->service->pipeline)) {
-        rpc_fault(r->call, NCA_UNSPECIFIED);
-        return REQUEST_PENDING;
-    }
     a->revision = (int64_t)feed_head_revision(feed);
     a->quorate = feed_has_quorum(feed);
     request_reply(r, ERR_SUCCESS);

@@ -6,7 +6,6 @@ import contextlib
 import json
 import os
 import socket
-import struct
 import subprocess
 import sys
 import threading
@@ -16,10 +15,6 @@ from harness import LIMIT, main
 
 VALUES, VALUE = 4, "x" * 100_000
 REGISTRY_BYTES = VALUES * 2 * len(VALUE)
-# A request's context and operation are at this offset of its header.
-CALL = slice(20, 24)
-NEWER_CALLS = [struct.pack("<HH", 1, operation) for operation in range(46, 100)]
-UNKNOWN_CALL = struct.pack("<HH", 1, 60000)
 MANY_FILTERS = """from ctypes import POINTER, byref, sizeof, string_at
 from clusport import _api, _watch
 cluster, events = clusport.Cluster(), POINTER(_api.Events)()
@@ -35,7 +30,6 @@ class Relay:
     def __init__(self, service: str) -> None:
         self.path = service + ".relay"
         self.answers: list[int] = []
-        self.is_old = False  # the service seems to lack the operations that 1.7.0 lacks
         self.listener = socket.create_server(self.path, family=socket.AF_UNIX)
         threading.Thread(target=self.accept, args=(service,), daemon=True).start()
 
@@ -54,8 +48,6 @@ class Relay:
                     return target.shutdown(socket.SHUT_WR)
                 if is_answer:
                     self.answers.append(len(data))
-                elif self.is_old and data[CALL] in NEWER_CALLS:
-                    data = data[:CALL.start] + UNKNOWN_CALL + data[CALL.stop:]
                 sent = socket.send_fds(target, [data], descriptors)
                 target.sendall(data[sent:])
                 for descriptor in descriptors:
@@ -114,16 +106,6 @@ class Snapshots(CliTest):
                 self.assertEqual(sum(event["kind"] == "registry.value" and VALUE in json.dumps(event)
                                      for event in self.initial(*options)), VALUES)
                 self.assertEqual(self.registries_sent(), 1)
-
-    def test_service_that_lacks_the_operation(self) -> None:
-        wanted = self.initial("--filter", "group.*,node.*")
-        self.relay.is_old = True
-        self.assertEqual(self.initial("--filter", "group.*,node.*"), wanted)
-        self.test_filter_of_only_the_port()
-        self.assertEqual(self.initial("--filter", "group.deleted"), [])
-        objects = self.initial("--filter", "incident.*", "--group", "web")
-        self.assertEqual([(event["kind"], event["name"]) for event in objects], [("group.added", "web")])
-        self.test_filters_that_ask_for_the_registry()
 
     def test_more_filters_than_the_service_takes(self) -> None:
         wanted = self.initial("--filter", "group.owner-node")

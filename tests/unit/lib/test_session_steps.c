@@ -153,10 +153,6 @@ static void test_a_release_that_does_not_fit_gets_one_message(_unused_ void **st
     expect_attempts(
         s, (struct attempt[]){
                {"1", "a ", ERR_CLUSTER_OLD_VERSION, UPGRADE_SERVICE("0.2.0 or older")}, {0}});
-    /* A service of release 1.7 answers so while it has no leader. */
-    script.failure = (struct scripted_failure){&private_op_GetRelease, FAILURE_OF_OPERATION,
-                                               ERR_CLUSTER_NODE_NOT_READY, 1};
-    expect_attempts(s, (struct attempt[]){{"1", "a ", 0, "a"}, {0}});
 }
 
 static void test_a_service_that_does_not_tell_its_history_is_not_used(_unused_ void **state)

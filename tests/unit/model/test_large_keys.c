@@ -93,30 +93,7 @@ static void test_values_come_and_go(void **state)
     check(f, &e);
 }
 
-/* Beside a node of 1.7.0 a cluster has one row for all values. */
-static void test_one_row_becomes_many(void **state)
-{
-    struct fixture *f = *state;
-    struct expected e = {0};
-    fixture_fini(f);
-    fixture_init(f);
-    STEP(f, 0, FORM_CLUSTER, .new_id = "c0", .name = "lab", .number = 1);
-    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
-    for (unsigned i = 0; i < NAMES; i++)
-        set(f, &e, i, i);
-    const size_t whole = largest_row(f), rows = map_count(f->rows);
-    assert_true(whole > 30000);
-    fixture_reload(f);
-    model_allow_key_parts(f->m, true);
-    check(f, &e);
-    set(f, &e, 7, 77);
-    assert_true(largest_row(f) < whole / 4);
-    assert_true(map_count(f->rows) > rows);
-    fixture_reload(f);
-    check(f, &e);
-}
-
-static void test_rows_are_joined_after_deletions_and_in_a_cluster(void **state)
+static void test_rows_are_joined_after_deletions(void **state)
 {
     struct fixture *f = *state;
     struct expected e = {0};
@@ -132,13 +109,6 @@ static void test_rows_are_joined_after_deletions_and_in_a_cluster(void **state)
     for (unsigned i = 20; i < 300; i++)
         set(f, &e, i, i);
     assert_true(map_count(f->rows) >= rows + 2);
-
-    char *row = map_remove(f->rows, "1 c0");
-    assert_int_equal(map_put(f->rows, "1 c0", text_format("{\"mirror\":true,%s", row + 1)), 0);
-    free(row);
-    fixture_reload(f);
-    unset(f, &e, 0);
-    assert_int_equal(map_count(f->rows), rows);
     fixture_reload(f);
     check(f, &e);
 }
@@ -189,12 +159,11 @@ static void assert_same_values(const struct model *a, const struct model *b)
     }
 }
 
-/* Values come, go and grow, the key is joined and split, and the follower takes the lead. */
+/* Values come, go and grow, and the follower takes the lead. */
 static void test_a_follower_keeps_the_values_in_order(void **state)
 {
     struct fixture *f = *state;
     struct test_random random = random_of(1);
-    bool is_split = true;
     fixture_fini(f);
     fixture_init(f);
     STEP(f, 0, FORM_CLUSTER, .new_id = "c0", .name = "lab", .number = 1);
@@ -204,8 +173,6 @@ static void test_a_follower_keeps_the_values_in_order(void **state)
         const unsigned name = random_below(&random, 40);
         char text[16];
         snprintf(text, sizeof(text), "v%u", name);
-        is_split = random_below(&random, is_split ? 300 : 5) ? is_split : !is_split;
-        model_allow_key_parts(f->m, is_split);
         if (random_below(&random, 3) == 0)
             rename_object(f, COMMAND_DELETE_VALUE, "Large", text);
         else
@@ -223,10 +190,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         LARGE_MODEL_TEST(test_values_come_and_go),
-        LARGE_MODEL_TEST(test_one_row_becomes_many),
         LARGE_MODEL_TEST(test_a_follower_keeps_the_values_in_order),
         LARGE_MODEL_TEST(test_small_values_share_no_row_with_large_ones),
-        LARGE_MODEL_TEST(test_rows_are_joined_after_deletions_and_in_a_cluster),
+        LARGE_MODEL_TEST(test_rows_are_joined_after_deletions),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
