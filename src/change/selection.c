@@ -19,7 +19,7 @@ struct name_set {
 
 struct selection {
     struct buffer wire; /* owns the patterns */
-    size_t pattern_bytes;
+    struct pattern_total patterns;
     struct name_set objects[OBJECT_QUORUM + 1], groups, types;
 };
 
@@ -72,8 +72,11 @@ static int name_set_add(struct selection *s, struct name_set *set, const char *e
         const int r = map_put(set->exact, entry, set);
         return r == -EEXIST ? 0 : r;
     }
-    s->pattern_bytes += strlen(entry);
-    if (s->pattern_bytes > SELECTION_MAX_PATTERN_BYTES)
+    if (strcmp(entry, "*") != 0) {
+        s->patterns.count++;
+        s->patterns.bytes += strlen(entry);
+    }
+    if (s->patterns.bytes > SELECTION_MAX_PATTERN_BYTES)
         return -E2BIG;
     if (!ARRAY_RESERVE(set->patterns, set->pattern_capacity, set->pattern_count + 1))
         return -ENOMEM;
@@ -189,6 +192,17 @@ void selection_destroy(struct selection *s)
     name_set_fini(&s->types);
     buffer_fini(&s->wire);
     free(s);
+}
+
+void selection_count_patterns(const struct selection *s, struct pattern_total *total)
+{
+    total->count += s ? s->patterns.count : 0;
+    total->bytes += s ? s->patterns.bytes : 0;
+}
+
+bool selection_allows_patterns(struct pattern_total total)
+{
+    return total.count <= SELECTION_MAX_PATTERNS && total.bytes <= SELECTION_MAX_PATTERN_BYTES;
 }
 
 /* ---- matching ---- */

@@ -14,8 +14,18 @@
 struct selection;
 
 #define SELECTION_MAX_SIZE (1u << 20) /* bytes of the wire form */
-/* The service compares each pattern with each object, whereas it looks names up. */
+/* The service compares each pattern with each object, whereas it looks names up. So these limits
+ * hold for all selections of a request together. A "*" alone costs nothing, and does not count. */
+#define SELECTION_MAX_PATTERNS 64
 #define SELECTION_MAX_PATTERN_BYTES (16u << 10)
+#define SELECTION_LIMIT_TEXT "a request may have 64 patterns, with 16 KiB together"
+
+struct pattern_total {
+    size_t count, bytes;
+};
+
+void selection_count_patterns(const struct selection *s, struct pattern_total *total);
+bool selection_allows_patterns(struct pattern_total total);
 
 /* Copies three lists, each of which ends with NULL, or is NULL if it is not given. Returns 0,
  * -ENOMEM, -E2BIG, or -EINVAL for an unknown type of object or a text that is not UTF-8. */

@@ -49,8 +49,8 @@ struct snapshot_filter {
     const struct selection *selection;
 };
 
-/* The service walks over the objects once for each filter. A port with more or larger filters asks
- * for its kinds of all objects. */
+/* The service walks over the objects once for each filter. A port with more or larger filters, or
+ * with too many patterns, asks for its kinds of all objects. */
 #define SNAPSHOT_MAX_FILTERS 100
 #define SNAPSHOT_MAX_FILTERS_SIZE (4u << 20) /* bytes of the wire form */
 

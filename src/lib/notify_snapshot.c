@@ -20,6 +20,7 @@ void notify_snapshot_add_filter(struct notify_snapshot *snapshot, const struct s
     kind_set_unite(&snapshot->kinds, &f->kinds);
     if (selection_has_groups(f->selection))
         kind_set_add(&snapshot->kinds, CHANGE_GROUP_ADDED);
+    selection_count_patterns(f->selection, &snapshot->patterns);
     if (++snapshot->filter_count <= SNAPSHOT_MAX_FILTERS)
         snapshot_filter_encode(f, &snapshot->filters);
 }
@@ -62,7 +63,8 @@ uint32_t notify_snapshot_read(struct session *s, struct notify_snapshot *snapsho
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct buffer *filters = &snapshot->filters;
     if (snapshot->filter_count > SNAPSHOT_MAX_FILTERS ||
-        filters->size > SNAPSHOT_MAX_FILTERS_SIZE) {
+        filters->size > SNAPSHOT_MAX_FILTERS_SIZE ||
+        !selection_allows_patterns(snapshot->patterns)) {
         buffer_clear(filters);
         snapshot_filter_encode(&(struct snapshot_filter){.kinds = snapshot->kinds}, filters);
     }

@@ -100,6 +100,12 @@ PRIVATE_OPERATION(ReadObjects)
     const int error = selection_decode(a->selection.data, a->selection.size, &p.selection);
     if (error < 0 || !object_query_is_valid(&p.query))
         return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
+    struct pattern_total patterns = {};
+    selection_count_patterns(p.selection, &patterns);
+    if (!selection_allows_patterns(patterns)) {
+        request_explain(r, SELECTION_LIMIT_TEXT);
+        return ERR_INVALID_PARAMETER;
+    }
     const uint32_t code = object_query_is_for_key(&p.query)
                               ? key_view_init(&p.key, request_model(r), a->name, may_see_secrets(r))
                               : ERR_SUCCESS;

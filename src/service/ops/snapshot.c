@@ -37,6 +37,13 @@ PRIVATE_OPERATION(SnapshotForFilters)
     const int error = snapshot_filters_decode(a->filters.data, a->filters.size, &filters);
     if (error < 0)
         return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
+    struct pattern_total patterns = {};
+    for (size_t i = 0; i < filters.count; i++)
+        selection_count_patterns(filters.items[i].selection, &patterns);
+    if (!selection_allows_patterns(patterns)) {
+        request_explain(r, SELECTION_LIMIT_TEXT);
+        return ERR_INVALID_PARAMETER;
+    }
     struct snapshot s = {.m = request_model(r),
                          .filters = filters.items,
                          .filter_count = filters.count,

@@ -174,6 +174,42 @@ static void test_bad_selections(void **state)
     }
 }
 
+static DWORD read_groups(const char *const *patterns, const char *const *objects)
+{
+    const CLUSPORT_SELECTION selection = {
+        .cbSize = sizeof(selection), .ppszGroups = patterns, .ppszObjects = objects};
+    const CLUSPORT_QUERY query = {.cbSize = sizeof(query),
+                                  .dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP),
+                                  .pSelection = &selection,
+                                  .pdwParts = (DWORD[]){ClusportPartName},
+                                  .cParts = 1};
+    CLUSPORT_OBJECTS *found = NULL;
+    const DWORD r = ClusportReadObjects(cluster, &query, &found);
+    assert_true(r != ERROR_SUCCESS || found->cObjects == 1);
+    LocalFree(found);
+    return r;
+}
+
+static void test_the_service_compares_64_patterns(void **state)
+{
+    const char *patterns[65] = {"w*"};
+    for (size_t i = 1; i < 64; i++)
+        patterns[i] = "x*";
+    make_resource(make_group(L"web"), L"a", DUMMY);
+    make_resource(make_group(L"db"), L"b", DUMMY);
+    assert_ok(read_groups(patterns, LIST("group", "group/web", "group/*")));
+    assert_int_equal(read_groups(patterns, LIST("group/w*")), ERROR_INVALID_PARAMETER);
+    assert_non_null(strstr(ClusportGetReason(), "64 patterns"));
+
+    /* A port compares further patterns itself. */
+    HCHANGE port = watch_selection(
+        "resource.*",
+        (CLUSPORT_SELECTION){.ppszGroups = patterns, .ppszObjects = LIST("resource/**")},
+        (CLUSPORT_OPTIONS){.fSnapshot = TRUE});
+    assert_true(expect_kind(port, "resource.added", L"a")->fInitial);
+    expect_no_notification(port);
+}
+
 static int small_journal(void **state)
 {
     cluster_start((const char *[]){"--feed-size", "64K", "--keep-changes", KEPT, NULL});
@@ -190,6 +226,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_groups_in_another_history, small_journal),
         OWN_CLUSTER_TEST(test_filters_of_release_1_7, small_journal),
         OWN_CLUSTER_TEST(test_bad_selections, small_journal),
+        OWN_CLUSTER_TEST(test_the_service_compares_64_patterns, small_journal),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
