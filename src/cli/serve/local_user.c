@@ -21,16 +21,16 @@
 #include "base/macro.h"
 #include "base/map.h"
 #include "cli/serve/mhd.h"
+#include "cli/serve/service_users.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-#define READ_GROUP "clusport-read"
-#define ADMIN_GROUP "clusport-admin"
 #define LOOPBACK_INTERFACE 1
 #define NOBODY 65534
 #define MAX_ENTRY_SIZE (1 << 20) /* bytes of an account, or of a group with its members */
 #define MAX_GROUPS 65536
 #define SLOW_LOOKUP_S 5
+#define ADMIT_OTHERWISE "start the server with --passwords FILE, or with --allow all"
 
 static struct value_list allowed;
 
@@ -63,7 +63,8 @@ static bool is_connection_reset(int connection)
 }
 
 /* Asks the kernel who owns the other end of the connection. That of `ssh -L` belongs to the user
- * who has logged in. Returns 0, -ENOTCONN if no process has that end, or -ENOTSUP. */
+ * who has logged in. Returns 0, -ENOTCONN if no process has that end, -ENOTSUP if the question is
+ * forbidden, or -ENOENT if the kernel has no answer. */
 static int find_peer_user(int connection, uid_t *ret)
 {
     union address own = {0}, peer = {0};
@@ -85,10 +86,11 @@ static int find_peer_user(int connection, uid_t *ret)
     copy_socket_address(&peer, question.body.id.idiag_src, &question.body.id.idiag_sport);
     copy_socket_address(&own, question.body.id.idiag_dst, &question.body.id.idiag_dport);
     _cleanup_close_ int fd = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
-    if (fd < 0 || send(fd, &question, sizeof(question), 0) < 0 ||
-        recv(fd, &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer) ||
+    if (fd < 0 || send(fd, &question, sizeof(question), 0) < 0)
+        return -ENOTSUP;
+    if (recv(fd, &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer) ||
         answer.head.nlmsg_type != SOCK_DIAG_BY_FAMILY)
-        return is_connection_reset(connection) ? -ENOTCONN : -ENOTSUP;
+        return is_connection_reset(connection) ? -ENOTCONN : -ENOENT;
     *ret = answer.body.idiag_uid;
     /* A closed socket seems to be root's, and a listener answers for a connection that is gone. */
     return answer.body.idiag_inode != 0 && answer.body.idiag_state != TCP_LISTEN ? 0 : -ENOTCONN;
@@ -110,7 +112,7 @@ static bool is_account_in_group(const struct passwd *account, const char *name, 
 {
     _cleanup_free_ char *strings = or_exit(malloc(MAX_ENTRY_SIZE));
     struct group entry, *group = NULL;
-    if (getgrnam_r(name, &entry, strings, MAX_ENTRY_SIZE, &group) != 0 || !group)
+    if (!*name || getgrnam_r(name, &entry, strings, MAX_ENTRY_SIZE, &group) != 0 || !group)
         return false;
     for (char **member = group->gr_mem; *member; member++)
         if (strcmp(*member, account->pw_name) == 0)
@@ -124,10 +126,11 @@ static bool is_account_in_group(const struct passwd *account, const char *name, 
     return count > 0;
 }
 
-static bool is_in_reading_group(const struct passwd *account, bool searches)
+static bool is_in_reading_group(const struct passwd *account, const struct service_users *admitted,
+                                bool searches)
 {
-    if (is_account_in_group(account, READ_GROUP, searches) ||
-        is_account_in_group(account, ADMIN_GROUP, searches))
+    if (is_account_in_group(account, admitted->read_group, searches) ||
+        is_account_in_group(account, admitted->admin_group, searches))
         return true;
     for (int i = 0; i < allowed.count; i++)
         if (*allowed.items[i] == '@' &&
@@ -136,25 +139,53 @@ static bool is_in_reading_group(const struct passwd *account, bool searches)
     return false;
 }
 
+/* usermod changes only these files. They lack the dynamic users of systemd, and the accounts and
+ * groups of a directory. */
+static bool has_local_entry(const char *path, const char *name)
+{
+    FILE *file = *name ? fopen(path, "re") : NULL;
+    _cleanup_free_ char *line = NULL;
+    size_t size = 0;
+    bool is_found = false;
+    if (!file)
+        return false;
+    while (!is_found && getline(&line, &size, file) > 0)
+        is_found = strncmp(line, name, strlen(name)) == 0 && line[strlen(name)] == ':';
+    fclose(file);
+    return is_found;
+}
+
+/* Returns the malloc'ed advice for a user whom no group can admit. Many programs share the user
+ * nobody, and in a user namespace so do all users outside it. */
+static char *advise_allow_option(uid_t uid, const char *name)
+{
+    return uid == NOBODY ? formatted_text("give the client a user of its own, or " ADMIT_OTHERWISE)
+                         : formatted_text("start the server with --allow %s", name);
+}
+
 /* Returns NULL if the user may read, or a malloc'ed reason. */
 static char *explain_user_refusal(uid_t uid, const char *number)
 {
+    const struct service_users admitted = service_users_get();
     _cleanup_free_ char *strings = or_exit(malloc(MAX_ENTRY_SIZE));
     struct passwd entry, *account = NULL;
     getpwuid_r(uid, &entry, strings, MAX_ENTRY_SIZE, &account);
-    if (account && (is_name_allowed(account->pw_name) || is_in_reading_group(account, false) ||
-                    is_in_reading_group(account, true)))
+    if (account &&
+        (is_name_allowed(account->pw_name) || strcmp(account->pw_name, admitted.user) == 0 ||
+         is_in_reading_group(account, &admitted, false) ||
+         is_in_reading_group(account, &admitted, true)))
         return NULL;
     const bool has_name =
         account && !u8_check((const uint8_t *)account->pw_name, strlen(account->pw_name));
     const char *name = has_name ? account->pw_name : number;
-    if (!has_name || uid == NOBODY) /* many programs share the user nobody */
-        return formatted_text("the user %s may not read the cluster; to allow it, start the "
-                              "server with --allow %s",
-                              name, name);
-    return formatted_text("the user %s may not read the cluster; to allow it, run `usermod -aG %s "
-                          "%s`, or start the server with --allow %s",
-                          name, READ_GROUP, name, name);
+    _cleanup_free_ char *advice = advise_allow_option(uid, name);
+    if (!has_name || uid == NOBODY || !has_local_entry("/etc/passwd", name) ||
+        !has_local_entry("/etc/group", admitted.read_group))
+        return formatted_text("the user %s may not read the cluster; to allow it, %s", name,
+                              advice);
+    return formatted_text(
+        "the user %s may not read the cluster; to allow it, run `usermod -aG %s %s`, or %s", name,
+        admitted.read_group, name, advice);
 }
 
 /* ---- lookups ---- */
@@ -219,9 +250,10 @@ static unsigned check_account(uid_t uid, const char *number, char **ret_why)
            pthread_cond_timedwait(&lookup_ended, &users_lock, &deadline) == 0)
         continue;
     const bool is_known = u->lookups != before;
+    _cleanup_free_ char *advice = is_known ? NULL : advise_allow_option(uid, number);
     *ret_why = !is_known ? formatted_text("the lookup of the user %s has not finished; try again "
-                                          "later, or start the server with --allow %s",
-                                          number, number)
+                                          "later, or %s",
+                                          number, advice)
                : u->refusal ? or_exit(strdup(u->refusal))
                             : NULL;
     pthread_mutex_unlock(&users_lock);
@@ -231,11 +263,14 @@ static unsigned check_account(uid_t uid, const char *number, char **ret_why)
 static unsigned refuse_unknown_user(int error, char **ret_why)
 {
     static atomic_flag is_logged = ATOMIC_FLAG_INIT;
-    *ret_why = or_exit(strdup(error == -ENOTCONN
-                                  ? "the client has closed its connection"
-                                  : "the kernel does not say which user the client is; the "
-                                    "server's unit must allow AF_NETLINK, or else start it with "
-                                    "--passwords or --allow all"));
+    const char *why = "the client has closed its connection";
+    if (error == -ENOTSUP)
+        why = "the server may not ask which user the client is; add AF_NETLINK to "
+              "RestrictAddressFamilies= of its unit, or " ADMIT_OTHERWISE;
+    if (error == -ENOENT)
+        why = "the kernel does not say which user the client is, as for a container on a "
+              "bridge; " ADMIT_OTHERWISE;
+    *ret_why = or_exit(strdup(why));
     if (error != -ENOTCONN && !atomic_flag_test_and_set(&is_logged))
         log_refused_request(*ret_why);
     return MHD_HTTP_FORBIDDEN;

@@ -12,6 +12,7 @@
 #include "base/macro.h"
 #include "cli/serve/metrics_deleted.h"
 #include "cli/serve/metrics_incidents.h"
+#include "cli/serve/service_users.h"
 #include "cli/session/outages.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/names.h"
@@ -135,8 +136,10 @@ static void *count_cluster_events(void *argument)
         report_unreachable(cluster, &reason);
         if (cluster && ClusportCreatePort(cluster, NULL, 0, NULL, &port) == ERROR_SUCCESS) {
             struct outage_reports outages;
+            /* A service that has restarted may have other options. */
+            outage_reports_start(&outages, cluster, "serve", service_users_ask);
+            service_users_ask(cluster);
             metrics_incidents_begin(cluster);
-            outage_reports_start(&outages, cluster, "serve");
             count_port_events(cluster, port, end.fd);
             outage_reports_stop(&outages);
             CloseClusterNotifyPort(port);

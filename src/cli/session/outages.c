@@ -42,7 +42,9 @@ static void *report_service_outages(void *argument)
     DWORD_PTR key;
     bool is_away = false;
     for (; GetClusterNotify(o->port, &key, &what, name, &size, INFINITE) == ERROR_SUCCESS;
-         size = 256)
+         size = 256) {
+        if (what == CLUSTER_CHANGE_CLUSTER_RECONNECT && o->on_reconnect)
+            o->on_reconnect(o->cluster);
         if (what == CLUSTER_CHANGE_CLUSTER_STATE) {
             is_away = true;
             report_outage(o);
@@ -51,6 +53,7 @@ static void *report_service_outages(void *argument)
             cli_note(NULL, "%s: %s is back, and so are its events", o->command,
                      is_reached_by_tcp(o->cluster) ? "the connection" : "the cluster service");
         }
+    }
     return NULL;
 }
 
@@ -64,9 +67,11 @@ bool start_thread(pthread_t *thread, void *(*run)(void *), void *argument)
     return runs;
 }
 
-void outage_reports_start(struct outage_reports *o, HCLUSTER cluster, const char *command)
+void outage_reports_start(struct outage_reports *o, HCLUSTER cluster, const char *command,
+                          void (*on_reconnect)(HCLUSTER cluster))
 {
-    *o = (struct outage_reports){.cluster = cluster, .command = command};
+    *o = (struct outage_reports){
+        .cluster = cluster, .command = command, .on_reconnect = on_reconnect};
     o->port =
         CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster,
                                 CLUSTER_CHANGE_CLUSTER_STATE | CLUSTER_CHANGE_CLUSTER_RECONNECT, 0);

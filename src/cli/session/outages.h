@@ -18,10 +18,12 @@ bool is_outage(const struct cli *cli, DWORD error);
 struct outage_reports {
     HCLUSTER cluster;
     const char *command;
-    HCHANGE port; /* NULL if the thread does not run */
+    void (*on_reconnect)(HCLUSTER cluster); /* is called on the thread; may be NULL */
+    HCHANGE port;                           /* NULL if the thread does not run */
     pthread_t thread;
 };
-void outage_reports_start(struct outage_reports *o, HCLUSTER cluster, const char *command);
+void outage_reports_start(struct outage_reports *o, HCLUSTER cluster, const char *command,
+                          void (*on_reconnect)(HCLUSTER cluster));
 void outage_reports_stop(struct outage_reports *o);
 /* Starts a thread with all signals blocked: they are for the main thread. */
 bool start_thread(pthread_t *thread, void *(*run)(void *), void *argument);

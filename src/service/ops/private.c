@@ -286,6 +286,14 @@ static int add_warning_list(const struct model *m, const char *own, json_t *stat
     return json_object_set(status, "warnings", all);
 }
 
+static int add_admitted_users(const struct access_rules *rules, json_t *status)
+{
+    return json_object_set_new(status, "access",
+                               json_pack("{s:s?, s:s?, s:s?}", "admin_group", rules->admin_group,
+                                         "read_group", rules->read_group, "user",
+                                         *rules->owner ? rules->owner : NULL));
+}
+
 /* Adds the fields that the replication does not know. Returns 0, or a negative number if out of
  * memory. */
 static int extend_journal_status(const struct request *r, struct buffer *json)
@@ -308,6 +316,7 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
         (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
         return -1;
     if (add_service_conditions(r->service, status) < 0 ||
+        add_admitted_users(&r->service->access, status) < 0 ||
         add_warning_list(request_model(r), warning, status) < 0 ||
         add_lack_of_quorum(r->service->pipeline, status) < 0)
         return -1;

@@ -83,8 +83,50 @@ class Serve(OtherUsers):
         self.assertEqual(gateway.end(), 0)
         log = gateway.process.stderr.read()
         self.assertRegex(log, r"\A.* sam .*usermod -aG clusport-read sam.*\n"
-                              rf".* --allow {NO_ACCOUNT}\n.* --allow nobody\n\Z")
+                              rf".* --allow {NO_ACCOUNT}\n.* nobody .*a user of its own.*\n\Z")
         self.assertEqual(log.count("usermod"), 1)
+        self.assertNotRegex(log, rf"--allow (nobody|{NOBODY})")
+
+    def test_the_groups_are_those_of_the_service(self) -> None:
+        port = self.serve().port
+        self.assertEqual(self.statuses(port, ADMIN, READER, OTHER), [200, 200, 403])
+        self.service.stop()
+        self.service.options = ["--read-group", "monitoring"]
+        self.service.start()
+        until(lambda: self.statuses(port, ADMIN, READER, OTHER) == [403, 403, 200])
+        self.assertIn("usermod -aG monitoring rita", self.answer(self.send(READER, port))[1])
+        self.service.stop()
+        self.assertEqual([self.answer(self.send(uid, port, "/"))[0] for uid in (READER, OTHER)],
+                         [403, 200])
+
+    def test_usermod_is_not_advised_without_the_group(self) -> None:
+        port = self.serve().port
+        (self.folder / "group").write_text("monitoring:x:61012:sam\n")
+        self.assertRegex(self.answer(self.send(OTHER, port))[1],
+                         "to allow it, start the server with --allow sam")
+
+    def test_a_client_in_another_network_gets_a_remedy_that_works(self) -> None:
+        """A redirection to loopback keeps the client's address, as a route does here."""
+        holder = self.spawn_program("unshare", "--net", "sleep", "infinity")
+        inside = "nsenter", "--target", str(holder.pid), "--net"
+        until(lambda: os.readlink(f"/proc/{holder.pid}/ns/net") != os.readlink("/proc/self/ns/net"))
+        open_link = "echo 1 >/proc/sys/net/ipv4/conf/{0}/route_localnet; ip link set {0} up; "
+        subprocess.run(["sh", "-ec", f"ip link add host type veth peer guest netns {holder.pid}; "
+                        + open_link.format("host") + "ip address add 192.0.2.1/24 dev host"],
+                       check=True)
+        subprocess.run([*inside, "sh", "-ec", open_link.format("guest")
+                        + "ip address add 192.0.2.2/24 dev guest; "
+                        "ip route add 127.0.0.1 via 192.0.2.1"], check=True)
+
+        def ask(*options: str) -> str:
+            url = f"http://127.0.0.1:{self.serve(*options).port}/status"
+            return subprocess.check_output([*inside, "curl", "-s", "--noproxy", "*", "-w",
+                                            "%{http_code}", url], text=True, timeout=LIMIT)
+
+        refusal = ask()
+        self.assertRegex(refusal, r"container on a bridge; .* --allow all(?s:.*)403\Z")
+        self.assertNotIn("AF_NETLINK", refusal)
+        self.assertRegex(ask("--allow", "all"), r"200\Z")
 
     def test_ipv6_and_mapped_addresses(self) -> None:
         try:
@@ -189,6 +231,7 @@ class Files(OtherUsers):
 if __name__ == "__main__":
     if os.geteuid() != 0:
         skip("this test needs root, to act as other users")
-    need("setpriv")
-    enter_namespaces("--mount", "--propagation", "private")
+    need("setpriv", "ip", "nsenter", "curl")
+    enter_namespaces("--mount", "--net", "--propagation", "private")
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     main()
