@@ -13,8 +13,8 @@
 #include "base/macro.h"
 #include "base/shell_words.h"
 #include "base/text.h"
+#include "base/type_secrets.h"
 #include "model/model.h"
-#include "model/type_format.h"
 
 #define MAX_CHECK_LEVEL 1000000
 
@@ -210,24 +210,11 @@ void definition_fini(struct definition *d)
 
 static int mark_secret_parameters(struct parameters *p, const json_t *root)
 {
-    _cleanup_(property_table_fini) struct property_table secrets = {0};
-    const json_t *item;
-    size_t i;
-
-    if (type_format_secrets(root, &secrets) < 0)
+    _cleanup_(map_destroyp) struct map *secrets = type_secrets_read(root);
+    if (!secrets)
         return -ENOMEM;
-    for (i = 0; i < p->count; i++)
-        p->items[i].secret =
-            name_is_secret(p->items[i].name) || property_find(&secrets, p->items[i].name);
-    json_array_foreach (json_object_get(root, "properties"), i, item) {
-        const char *parameter = json_string_value(json_object_get(item, "parameter"));
-        const char *name = json_string_value(json_object_get(item, "name"));
-        bool secret = name && (name_is_secret(name) || property_find(&secrets, name));
-
-        for (size_t k = 0; parameter && secret && k < p->count; k++)
-            if (strcmp(p->items[k].name, parameter) == 0)
-                p->items[k].secret = true;
-    }
+    for (size_t i = 0; i < p->count; i++)
+        p->items[i].secret = type_secrets_have(secrets, p->items[i].name);
     return 0;
 }
 

@@ -10,6 +10,7 @@ base_dep = declare_dependency(link_with: base_lib, include_directories: include_
 
 # Apart from the others, because the library does not need jansson.
 json_text_source = files('json_text.c')
+type_secrets_source = files('type_secrets.c')
 
 # Apart from the others, because the library and the command line also build with musl.
 device_claim_source = files('device_claim.c')

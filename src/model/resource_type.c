@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/json_text.h"
+#include "base/type_secrets.h"
 #include "model/store.h"
 #include "model/type_format.h"
 
@@ -88,7 +89,6 @@ static int type_read_property(struct resource_type *t, const json_t *j)
     const struct type_word *content =
         type_word_find(type_contents, json_string_value(json_object_get(j, "content")));
     const char *choices = json_string_value(json_object_get(j, "choices"));
-    const char *parameter = json_string_value(json_object_get(j, "parameter"));
     if (!name || !*name || !format || property_find(&t->schema, name))
         return -EBADMSG;
     _cleanup_(buffer_fini) struct buffer bytes = {0};
@@ -107,9 +107,6 @@ static int type_read_property(struct resource_type *t, const json_t *j)
         r = property_set_dword(&t->content, name, content->value);
     if (r == 0 && choices)
         r = property_set_text(&t->content, name, choices);
-    if (r == 0 &&
-        (name_is_secret(parameter) || (parameter && property_find(&t->secret, parameter))))
-        r = property_set(&t->secret, &p);
     return r;
 }
 
@@ -121,6 +118,17 @@ static int type_read_properties(struct resource_type *t, const json_t *j)
     int r = 0;
     for (size_t i = 0; i < json_array_size(list) && r == 0; i++)
         r = type_read_property(t, json_array_get(list, i));
+    return r;
+}
+
+static int type_read_secrets(struct resource_type *t, const json_t *j)
+{
+    _cleanup_(map_destroyp) struct map *names = type_secrets_read(j);
+    if (!names)
+        return -ENOMEM;
+    int r = 0;
+    for (const struct map_entry *e = map_first(names); e && r == 0; e = map_next(names, e))
+        r = property_set_text(&t->secret, e->key, "");
     return r;
 }
 
@@ -176,7 +184,7 @@ int resource_type_parse(struct resource_type *t, const char *json, size_t size)
     if (r == 0)
         r = type_read_numbers(t, j);
     if (r == 0)
-        r = type_format_secrets(j, &t->secret);
+        r = type_read_secrets(t, j);
     if (r == 0)
         r = type_read_properties(t, j);
     return r;

@@ -8,9 +8,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/edit_distance.h"
 #include "base/macro.h"
 #include "base/text.h"
+#include "base/type_secrets.h"
 #include "model/internal.h"
 #include "model/model.h"
 
@@ -42,93 +42,6 @@ const struct type_word *type_word_find(const struct type_word *words, const char
     while (words->name && !(name && strcmp(words->name, name) == 0))
         words++;
     return words->name ? words : NULL;
-}
-
-/* ---- misspelt words ---- */
-
-static bool resembles_word(const char *written, const char *word)
-{
-    return edit_distance(written, word) <= (strlen(word) > 5 ? 2 : 1);
-}
-
-/* ---- secrets ---- */
-
-static bool is_one_of_words(const json_t *value, const char *const *words)
-{
-    for (; json_is_string(value) && *words; words++)
-        if (strcasecmp(json_string_value(value), *words) == 0)
-            return true;
-    return false;
-}
-
-static bool is_false_value(const json_t *value)
-{
-    static const char *const words[] = {"", "0", "false", "no", "off", NULL};
-    if (json_is_integer(value))
-        return json_integer_value(value) == 0;
-    return is_one_of_words(value, words) || json_is_false(value) || json_is_null(value);
-}
-
-static bool is_true_word(const json_t *value)
-{
-    static const char *const words[] = {"1", "true", "yes", "on", NULL};
-    return is_one_of_words(value, words);
-}
-
-/* Returns whether a key is "secret" or "secrets", perhaps with a typo. Authors also have keys of
- * their own: comments such as "_secret", and words with another meaning. */
-static bool is_secret_key(const char *key)
-{
-    static const char *const others[] = {"secur", "socket", "street", "no", "x-"};
-    key += strspn(key, " ");
-    for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-        if (strncasecmp(key, others[i], strlen(others[i])) == 0)
-            return false;
-    return isalpha((unsigned char)*key) &&
-           (resembles_word(key, "secret") || resembles_word(key, "secrets"));
-}
-
-static int add_secret_names(const json_t *value, struct property_table *names)
-{
-    const char *name = json_string_value(value);
-    int r = name && *name ? property_set_text(names, name, "") : 0;
-    for (size_t i = 0; r == 0 && i < json_array_size(value); i++)
-        r = add_secret_names(json_array_get(value, i), names);
-    return r;
-}
-
-/* Adds the names of all secrets in a value. is_marked: an object around the value is marked as
- * secret. */
-static int find_secrets(json_t *value, bool is_marked, struct property_table *names)
-{
-    const char *key;
-    json_t *item;
-    int r = 0;
-
-    for (size_t i = 0; r == 0 && i < json_array_size(value); i++)
-        r = find_secrets(json_array_get(value, i), is_marked, names);
-    json_object_foreach (value, key, item) {
-        if (!is_secret_key(key))
-            continue;
-        /* Beside the list of properties a text names one of them, or is a comment. */
-        const bool is_name =
-            json_object_get(value, "properties") && json_is_string(item) && !is_true_word(item);
-        is_marked |= !json_is_array(item) && !is_name && !is_false_value(item);
-        r = r == 0 ? add_secret_names(item, names) : r;
-    }
-    json_object_foreach (value, key, item) {
-        if (r == 0 && is_marked &&
-            (resembles_word(key, "name") || resembles_word(key, "parameter")))
-            r = add_secret_names(item, names);
-        if (r == 0)
-            r = find_secrets(item, is_marked, names);
-    }
-    return r;
-}
-
-int type_format_secrets(const json_t *definition, struct property_table *names)
-{
-    return find_secrets((json_t *)definition, false, names);
 }
 
 /* ---- the check ---- */
@@ -193,8 +106,8 @@ static void report_name(const struct type_check *c, unsigned line, const char *w
 {
     _cleanup_free_ char *all = strdup("");
     for (const struct type_field *f = fields; f->name; f++) {
-        if (resembles_word(written, f->name) &&
-            (!is_secret_key(f->name) || is_secret_key(written))) {
+        if (type_word_resembles(written, f->name) &&
+            (!type_key_is_secret(f->name) || type_key_is_secret(written))) {
             report_mistake(c, line,
                            text_format("\"%s\" is unknown; write \"%s\"", written, f->name));
             return;
@@ -212,7 +125,7 @@ static void check_word(const struct type_check *c, unsigned line, const char *na
         return;
     _cleanup_free_ char *all = strdup("");
     for (; words->name; words++) {
-        if (written && resembles_word(written, words->name)) {
+        if (written && type_word_resembles(written, words->name)) {
             report_mistake(
                 c, line,
                 text_format("\"%s\" has no \"%s\"; write \"%s\"", name, written, words->name));
@@ -336,8 +249,9 @@ static void check_fields(const struct type_check *c, const json_t *object,
             report_mistake(c, line,
                            text_format("\"%s\" must be %s%s", name, wanted,
                                        strcmp(name, "secret") != 0 ? ""
-                                       : is_false_value(value) ? "; it counts as false"
-                                                               : "; until then it counts as true"));
+                                       : type_value_is_false(value)
+                                           ? "; it counts as false"
+                                           : "; until then it counts as true"));
         else if (f->kind == WORD)
             check_word(c, line, name, value, f->words);
         for (size_t i = 0; f->name && f->words && i < json_array_size(value); i++)
@@ -405,8 +319,9 @@ static json_t *meant_default(uint32_t format, json_t *value)
         format == PROPERTY_DWORD || format == PROPERTY_LONG || format == PROPERTY_ULARGE_INTEGER;
     if (is_number && read_misspelt_number(value, &number))
         return json_integer(number);
-    if (is_number && (is_true_word(value) || is_false_value(value)) && !json_is_number(value))
-        return json_integer(is_true_word(value));
+    if (is_number && (type_value_is_true_word(value) || type_value_is_false(value)) &&
+        !json_is_number(value))
+        return json_integer(type_value_is_true_word(value));
     if (is_text && json_is_integer(value)) {
         snprintf(digits, sizeof(digits), "%" JSON_INTEGER_FORMAT, json_integer_value(value));
         return json_string(digits);

@@ -21,11 +21,6 @@ extern const struct type_word type_contents[];
 /* Returns the word with that name, or NULL. Accepts NULL. */
 const struct type_word *type_word_find(const struct type_word *words, const char *name);
 
-/* Adds the names of the properties and parameters that the definition marks as secret. A misspelt
- * mark counts too: "secret": "true", "Secret": true; but not "secure" or "_secret". Returns 0 or
- * -ENOMEM. */
-int type_format_secrets(const json_t *definition, struct property_table *names);
-
 /* Calls report() for each wrong name or value, with a text that says how to correct it. */
 typedef void type_format_report(void *context, unsigned line, const char *text);
 void type_format_check(const json_t *definition, const struct json_text_lines *lines,

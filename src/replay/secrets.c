@@ -10,8 +10,8 @@
 #include "base/paths.h"
 #include "base/secret_value.h"
 #include "base/shell_words.h"
+#include "base/type_secrets.h"
 #include "engine/types.h"
-#include "model/type_format.h"
 #include "pacemaker-adapter/json_fields.h"
 
 /* ---- the parameters that types and agents mark ---- */
@@ -23,19 +23,11 @@ static void add_secret_mark(struct secrets *s, const char *agent, const char *pa
 
 static void add_marks_of_type(struct secrets *s, const json_t *definition)
 {
-    _cleanup_(property_table_fini) struct property_table names = {0};
-    const char *agent = json_text_field(definition, "agent");
-    const json_t *p;
-    size_t i;
-    if (type_format_secrets(definition, &names) < 0)
+    _cleanup_(map_destroyp) struct map *names = type_secrets_read(definition);
+    if (!names)
         abort();
-    for (i = 0; i < names.count; i++)
-        add_secret_mark(s, agent, names.items[i].name);
-    json_array_foreach (json_object_get(definition, "properties"), i, p) {
-        const char *name = json_text_field(p, "name");
-        if (name_is_secret(name) || property_find(&names, name))
-            add_secret_mark(s, agent, json_text_field(p, "parameter"));
-    }
+    for (const struct map_entry *e = map_first(names); e; e = map_next(names, e))
+        add_secret_mark(s, json_text_field(definition, "agent"), e->key);
 }
 
 static void add_marks_of_installed_types(struct secrets *s)

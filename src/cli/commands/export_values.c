@@ -5,8 +5,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/secret_name.h"
 #include "base/secret_value.h"
+#include "base/type_secrets.h"
 #include "cli/objects/parts.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/type_definition.h"
@@ -116,6 +116,7 @@ void export_common_values(struct export_values *v, const char *owner, const char
 
 struct exported_type {
     json_t *definition, *declared;
+    struct map *secrets;
     size_t required_count;
     struct map *properties; /* struct exported_property */
 };
@@ -142,25 +143,10 @@ static struct exported_type *find_exported_type(struct export_values *v, const c
     *t = (struct exported_type){.definition = read_type_definition(v->cli, name),
                                 .declared = ask_declared_properties(v->cli, name),
                                 .properties = or_exit(map_create())};
+    t->secrets = or_exit(type_secrets_read(t->definition));
     JSON_FOREACH (entry, json_object_get(t->definition, "properties"))
         t->required_count += is_required_property(entry);
     return or_exit(map_put(v->types, name, t) == 0 ? t : NULL);
-}
-
-static bool is_secret_property(const json_t *definition, const char *name)
-{
-    const json_t *entry = find_type_property(definition, name), *listed;
-    const char *parameter = json_text_field(entry, "parameter");
-    bool is_secret = name_is_secret(name) || name_is_secret(parameter) ||
-                     json_is_true(json_object_get(entry, "secret"));
-    size_t i;
-    json_array_foreach (json_object_get(definition, "secrets"), i, listed) {
-        const char *secret = json_string_value(listed);
-        is_secret =
-            is_secret ||
-            (secret && (strcasecmp(secret, name) == 0 || strcasecmp(secret, parameter) == 0));
-    }
-    return is_secret;
 }
 
 static const struct exported_property *find_exported_property(struct exported_type *t,
@@ -173,7 +159,7 @@ static const struct exported_property *find_exported_property(struct exported_ty
     p = or_exit(malloc(sizeof(*p)));
     *p = (struct exported_property){.is_declared = entry && has_property_of(t->declared, name),
                                     .usual = json_object_get(entry, "default"),
-                                    .is_secret = is_secret_property(t->definition, name),
+                                    .is_secret = type_secrets_have(t->secrets, name),
                                     .is_required = is_required_property(entry),
                                     .is_accepted =
                                         entry || !json_object_get(t->definition, "properties")};
@@ -195,6 +181,7 @@ void export_values_fini(struct export_values *v)
         for (struct map_entry *p = map_first(t->properties); p; p = map_next(t->properties, p))
             free(p->value);
         map_destroy(t->properties);
+        map_destroy(t->secrets);
         json_decref(t->definition);
         json_decref(t->declared);
         free(t);

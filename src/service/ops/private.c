@@ -8,15 +8,16 @@
 
 #include "agent/agent.h"
 #include "base/clock.h"
+#include "base/json_read.h"
 #include "base/json_text.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/release.h"
 #include "base/rfc3339.h"
 #include "base/text.h"
+#include "base/type_secrets.h"
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/mismatch.h"
-#include "model/type_format.h"
 #include "port/port_table.h"
 #include "service/conditions.h"
 #include "service/forgotten_engine.h"
@@ -379,25 +380,21 @@ static int mask_defined_value(json_t *value)
  * too. */
 static int blank_definition(json_t *definition)
 {
-    _cleanup_(property_table_fini) struct property_table secrets = {0};
+    _cleanup_(map_destroyp) struct map *secrets = type_secrets_read(definition);
     json_t *item;
     const char *name;
     size_t i;
 
-    if (type_format_secrets(definition, &secrets) < 0)
+    if (!secrets)
         return -ENOMEM;
     json_array_foreach (json_object_get(definition, "properties"), i, item) {
-        const char *parameter = json_string_value(json_object_get(item, "parameter"));
-        name = json_string_value(json_object_get(item, "name"));
-        if (name_is_secret(name) || name_is_secret(parameter) ||
-            (name && property_find(&secrets, name)) ||
-            (parameter && property_find(&secrets, parameter)))
+        if (type_secrets_have(secrets, json_text_field(item, "name")))
             json_object_del(item, "default");
         else if (mask_defined_value(json_object_get(item, "default")) < 0)
             return -ENOMEM;
     }
     json_object_foreach (json_object_get(definition, "parameters"), name, item) {
-        if (name_is_secret(name) || property_find(&secrets, name))
+        if (type_secrets_have(secrets, name))
             json_object_set_new(json_object_get(definition, "parameters"), name, json_string(""));
         else if (mask_defined_value(item) < 0)
             return -ENOMEM;

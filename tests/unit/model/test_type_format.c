@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/buffer.h"
+#include "base/type_secrets.h"
 #include "model/type_format.h"
 #include "support/test.h"
 
@@ -100,15 +101,17 @@ static void misspelt_secrets_are_secret(void **state)
          ""},
         {"{\"secrets\":\"B\",\"properties\":[{\"name\":\"A\"}]}", "B,"},
         {"{\"secret\":\"yes\",\"properties\":[{\"name\":\"A\"}]}", "yes,A,"},
+        {"{\"properties\":[{\"name\":\"A\",\"parameter\":\"door\"},"
+         "{\"name\":\"Password\",\"parameter\":\"door\"}]}",
+         "door,A,"},
     };
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        _cleanup_(property_table_fini) struct property_table names = {0};
         _cleanup_(buffer_fini) struct buffer found = {0};
         json_auto_t *j = parse(cases[i].definition);
-        assert_int_equal(type_format_secrets(j, &names), 0);
-        for (size_t k = 0; k < names.count; k++)
-            buffer_printf(&found, "%s,", names.items[k].name);
+        _cleanup_(map_destroyp) struct map *names = type_secrets_read(j);
+        for (const struct map_entry *e = map_first(names); e; e = map_next(names, e))
+            buffer_printf(&found, "%s,", e->key);
         buffer_append_zero(&found, 1);
         assert_string_equal((const char *)found.data, cases[i].names);
     }
