@@ -11,7 +11,8 @@
  * they printed a reason. */
 bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *name);
 bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name);
-/* Prints a note for the resource, or each resource of a group, whose crash would go unnoticed. */
+/* Prints a note for the resource, or each resource of a group, whose crash would go unnoticed, or
+ * whose unit has a part in trouble. */
 void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char *name);
 /* Warns of each unit that runs although its resource is Offline. `o` is that resource or its
  * group. */
