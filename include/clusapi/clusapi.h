@@ -21,8 +21,9 @@
  *                changed.
  *   Blocking     A function that asks the cluster waits for the answer, and reconnects if the
  *                connection has broken. It waits 60 seconds, or as many as the environment variable
- *                CLUSPORT_CALL_TIMEOUT sets. Opening an enumeration asks the cluster; counting,
- *                stepping and closing do not.
+ *                CLUSPORT_CALL_TIMEOUT sets. That time starts again with each fragment of a large
+ *                request or answer. Opening an enumeration asks the cluster; counting, stepping and
+ *                closing do not.
  *   Threads      Any thread may call any function at any time, also with the same handle. If a
  *                thread closes a handle that another one is using, that call ends cleanly.
  *                pthread_cancel() takes effect when a thread begins a call, not within it: to end a

@@ -71,25 +71,29 @@ void client_cond_wait(pthread_cond_t *cond, pthread_mutex_t *lock, int64_t deadl
 /* ---- fragments ---- */
 
 /* The transport limits each wait. The deadline also limits a peer that lets bytes trickle. */
-int client_send(struct client_connection *c, struct buffer *fragments, int64_t deadline_ms,
-                bool *ret_sent)
+static int send_before_deadline(struct client_connection *c, const uint8_t *data, size_t size,
+                                int64_t deadline_ms, bool *ret_sent)
 {
-    int r = rpc_transport_protect(c->transport, fragments);
-
-    if (r < 0)
-        return r;
-    for (size_t sent = 0; sent < fragments->size;) {
-        ssize_t n = c->transport->methods->send(c->transport, fragments->data + sent,
-                                                fragments->size - sent, -1);
+    for (size_t sent = 0; sent < size;) {
+        ssize_t n = c->transport->methods->send(c->transport, data + sent, size - sent, -1);
 
         if (n < 0)
             return (int)n;
         sent += (size_t)n;
         *ret_sent = true;
-        if (sent < fragments->size && client_is_past(deadline_ms))
+        if (sent < size && client_is_past(deadline_ms))
             return -EAGAIN;
     }
     return 0;
+}
+
+int client_send(struct client_connection *c, struct buffer *fragments, int64_t deadline_ms,
+                bool *ret_sent)
+{
+    const int r = rpc_transport_protect(c->transport, fragments);
+
+    return r < 0 ? r
+                 : send_before_deadline(c, fragments->data, fragments->size, deadline_ms, ret_sent);
 }
 
 /* Waits in poll(), because a thread that blocks in recvmsg() also wakes when the service reads the
@@ -276,8 +280,23 @@ uint32_t client_bind(struct client_connection *c, uint32_t group, int64_t deadli
 
 /* ---- calls ---- */
 
+/* Gives each fragment the time limit of a call. */
+static int send_each_fragment(struct client_connection *c, struct buffer *fragments, bool *ret_sent)
+{
+    struct pdu_header h = {};
+    int r = rpc_transport_protect(c->transport, fragments);
+
+    for (size_t at = 0; r == 0 && at < fragments->size; at += h.fragment_size) {
+        r = pdu_header_decode(fragments->data + at, &h);
+        if (r == 0)
+            r = send_before_deadline(c, fragments->data + at, h.fragment_size,
+                                     client_deadline(c->timeout_ms), ret_sent);
+    }
+    return r;
+}
+
 uint32_t client_send_request(struct client_connection *c, const struct client_request *request,
-                             int64_t deadline_ms, bool *ret_sent)
+                             bool *ret_sent)
 {
     _cleanup_(buffer_fini) struct buffer pdus = {0};
 
@@ -285,7 +304,7 @@ uint32_t client_send_request(struct client_connection *c, const struct client_re
     if (pdu_request_encode(&pdus, c->max_sent, c->last_call, request->context_id, request->opnum,
                            request->stub->data, request->stub->size) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    const int r = client_send(c, &pdus, deadline_ms, ret_sent);
+    const int r = send_each_fragment(c, &pdus, ret_sent);
     if (r == -EAGAIN)
         return ERR_TIMEOUT;
     if (r < 0)
@@ -308,7 +327,8 @@ int client_add_fragment(struct client_connection *c, const struct pdu_header *h,
     }
     if (answer->fd < 0)
         answer->fd = c->transport->methods->take_descriptor(c->transport);
-    if (stub.size > RPC_MAX_REPLY - answer->stub.size)
+    /* Each fragment renews the time limit, so empty ones would hold a call for ever. */
+    if (stub.size > RPC_MAX_REPLY - answer->stub.size || (stub.size == 0 && !(h->flags & PDU_LAST)))
         return -EBADMSG;
     if (first && stub.hint <= MAX_HINT && buffer_reserve(&answer->stub, stub.hint) < 0)
         return -ENOMEM;
@@ -317,13 +337,14 @@ int client_add_fragment(struct client_connection *c, const struct pdu_header *h,
     return (h->flags & PDU_LAST) ? 1 : 0;
 }
 
-static int receive_answer(struct client_connection *c, int64_t deadline_ms,
-                          struct client_answer *answer)
+static int receive_answer(struct client_connection *c, struct client_answer *answer)
 {
     struct pdu_header h;
     int r;
 
     do {
+        const int64_t deadline_ms = client_deadline(c->timeout_ms);
+
         r = client_wait_for_input(c, deadline_ms, -1);
         if (r == 0)
             r = client_receive_fragment(c, deadline_ms, &h);
@@ -338,13 +359,11 @@ static int receive_answer(struct client_connection *c, int64_t deadline_ms,
 uint32_t client_exchange(struct client_connection *c, const struct client_request *request,
                          struct client_answer *answer, bool *ret_sent)
 {
-    const int64_t deadline_ms = client_deadline(c->timeout_ms);
-
     c->last_call++;
-    const uint32_t error = client_send_request(c, request, deadline_ms, ret_sent);
+    const uint32_t error = client_send_request(c, request, ret_sent);
     if (error != 0)
         return error;
-    const int r = receive_answer(c, deadline_ms, answer);
+    const int r = receive_answer(c, answer);
     if (r == -EAGAIN)
         return ERR_TIMEOUT;
     if (r == -EBADMSG || r == -EPROTO)

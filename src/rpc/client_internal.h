@@ -31,7 +31,7 @@ struct client_connection {
     uint32_t group;         /* number of the association */
     uint32_t last_call;
     unsigned accepted;   /* bit i is set if the service accepted client_interfaces[i] */
-    unsigned timeout_ms; /* limit for one exchange; 0 if there is none */
+    unsigned timeout_ms; /* limit for each fragment of a call; 0 if there is none */
 };
 
 #define CLIENT_INTERFACES 2
@@ -68,7 +68,7 @@ int client_send(struct client_connection *c, struct buffer *fragments, int64_t d
                 bool *ret_sent);
 /* Sends the request as call number c->last_call. Returns a Win32 code. */
 uint32_t client_send_request(struct client_connection *c, const struct client_request *request,
-                             int64_t deadline_ms, bool *ret_sent);
+                             bool *ret_sent);
 int client_wait_for_input(const struct client_connection *c, int64_t deadline_ms, int cancel_fd);
 /* Receives one whole fragment, which stays at the start of c->input until
  * client_drop_fragment(). */

@@ -34,7 +34,7 @@ struct multiplexed_call {
     struct multiplexed_call *next;
     uint32_t id;
     struct client_answer *answer;
-    int64_t deadline_ms; /* each earlier answer renews it */
+    int64_t deadline_ms; /* each fragment for this call renews it */
     bool is_streaming;   /* it has had an earlier answer */
     bool is_answered;
 };
@@ -113,11 +113,11 @@ static int give_fragment_to_call_locked(struct multiplexer *m, const struct pdu_
         call = call->next;
     if (!call)
         return -EBADMSG;
+    call->deadline_ms = client_deadline(c->timeout_ms);
     if (h->flags & PDU_ANOTHER_ANSWER) {
         if (!is_followed(call) || h->type != PDU_RESPONSE ||
             pdu_stub_decode(c->input.data, h, &stub) < 0)
             return -EBADMSG;
-        call->deadline_ms = client_deadline(c->timeout_ms);
         call->is_streaming = true;
         return call->answer->take(call->answer, stub.data, stub.size, false);
     }
@@ -201,8 +201,7 @@ static uint32_t wait_for_answer_locked(struct multiplexer *m, const struct multi
 uint32_t multiplexer_exchange(struct multiplexer *m, const struct client_request *request,
                               struct client_answer *answer, bool *ret_sent)
 {
-    const int64_t deadline_ms = client_deadline(m->connection->timeout_ms);
-    struct multiplexed_call call = {.answer = answer, .deadline_ms = deadline_ms};
+    struct multiplexed_call call = {.answer = answer};
 
     *ret_sent = false;
     pthread_mutex_lock(&m->send_lock);
@@ -217,13 +216,14 @@ uint32_t multiplexer_exchange(struct multiplexer *m, const struct client_request
         pthread_cond_broadcast(&m->changed);
     pthread_mutex_unlock(&m->lock);
     if (error == 0)
-        error = client_send_request(m->connection, request, deadline_ms, ret_sent);
+        error = client_send_request(m->connection, request, ret_sent);
     /* No other request may follow an incomplete one. */
     if (error != 0 && error != ERR_NOT_ENOUGH_MEMORY)
         m->connection->transport->methods->shut_down(m->connection->transport);
     pthread_mutex_unlock(&m->send_lock);
 
     pthread_mutex_lock(&m->lock);
+    call.deadline_ms = client_deadline(m->connection->timeout_ms);
     if (error == 0)
         error = wait_for_answer_locked(m, &call);
     struct multiplexed_call **link = &m->calls;

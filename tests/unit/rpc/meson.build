@@ -11,6 +11,7 @@ foreach name, t : {
   'ndr': {},
   'rpc': {'sources': echo_server, 'suite': 'threads'},
   'server': {'sources': 'raw_client.c', 'needs': strict},
+  'slow_link': {'needs': frozen_system_clock_dep},
   'transports': {'needs': strict},
   'wire': {'sources': echo_server, 'suite': 'threads'},
 }
