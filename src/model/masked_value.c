@@ -51,16 +51,18 @@ static const char *explain_masked_property(const struct object *o, const struct 
     const struct property *shown = property_find(&l->shown, p->name);
     if (stored && property_equal(stored, p))
         return NULL;
-    if (stored && !property_equal(stored, shown)) {
-        const bool is_as_shown = property_equal(shown, p); /* a short password has fewer stars */
-        if (is_as_shown && model_is_secret(o, p->name))
-            return is_whole_list(l) ? "is empty, as readers get it, which would erase a secret; "
-                                      "leave it out of the list, or set it alone"
-                                    : NULL;
-        if (is_as_shown || has_masked_string(p))
-            return "has stars in place of its password, as readers get it; give the real "
-                   "password, or leave the property out";
-    }
+    const bool is_hidden = stored && !property_equal(stored, shown);
+    const bool is_as_shown = is_hidden && property_equal(shown, p);
+    /* Readers get a secret property empty, so any stars in it are the user's own. */
+    if (model_is_secret(o, p->name))
+        return is_as_shown && is_whole_list(l)
+                   ? "is empty, as readers get it, which would erase a secret; leave it out of the "
+                     "list, or set it alone"
+                   : NULL;
+    /* A short password has fewer stars than a mask. */
+    if (is_as_shown || (is_hidden && has_masked_string(p)))
+        return "has stars in place of its password, as readers get it; give the real password, or "
+               "leave the property out";
     /* Stars do no harm in a description, nor where they are stored already. */
     if (l->scope == PROPERTIES_COMMON || !has_masked_string(p) ||
         (stored && has_masked_string(stored)))

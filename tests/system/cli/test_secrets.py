@@ -102,6 +102,12 @@ class Embedded(CommandTest, Checks):
             self.done("resource", "set", name, f"fake={value}")
             self.assertIn(value, self.show(name)["properties"].values())
 
+    def test_stars_in_a_secret_property_are_the_users_own(self) -> None:
+        name = self.resource("masker", APPLICATION, "CommandLine=true", "Environment=A=1")
+        for value in "MASK_TOKEN=***", "MASK_TOKEN=*** B=2":
+            self.done("resource", "set", name, f"Environment={value}")
+            self.assertIn("MASK_TOKEN=***", self.done("export", self.group))
+
     def test_only_a_whole_list_cannot_empty_a_secret(self) -> None:
         name = self.resource("login", DUMMY, "fake=a", "password=Tr0ub4dor", "--unchecked")
         whole = "fake=b", "password=", "--unchecked"
