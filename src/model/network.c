@@ -121,6 +121,14 @@ static void update_interface(struct model *m, struct netinterface *i,
                              const struct model_command *in, struct network *n)
 {
     rename_network_object(m, &i->o, CHANGE_NETINTERFACE_COMMON_PROPERTY, in->name);
+    struct node *node = object_find(m, OBJECT_NODE, in->actor.node);
+    if (node && node != i->node) {
+        const char *old_name = i->node ? i->node->o.name : "";
+        i->node = node;
+        object_touch(m, &i->o);
+        emit_text_property(m, CHANGE_NETINTERFACE_COMMON_PROPERTY, &i->o, "Node", old_name,
+                           node->o.name);
+    }
     if (n && n != i->network) {
         list_remove(&i->network->interfaces, i);
         check_result(m, list_insert_object(&n->interfaces, i));
@@ -148,14 +156,6 @@ static void update_interface(struct model *m, struct netinterface *i,
     object_set_state(m, &i->o, in->number, NULL, REASON_NONE);
 }
 
-/* Returns the node whose engine reports the interface. */
-static struct node *reporting_node(const struct model *m, const struct model_command *in)
-{
-    struct node *n = object_find(m, OBJECT_NODE, in->actor.node);
-    struct map_entry *first = map_first(m->by_id[OBJECT_NODE]);
-    return n ? n : first ? first->value : NULL;
-}
-
 uint32_t handle_netinterface_seen(struct model *m, const struct model_command *in)
 {
     struct netinterface *i = find_seen(m, OBJECT_NETWORK_INTERFACE, in);
@@ -176,7 +176,7 @@ uint32_t handle_netinterface_seen(struct model *m, const struct model_command *i
         return ERR_NOT_ENOUGH_MEMORY;
     i->o.state = in->number;
     i->network = n;
-    i->node = reporting_node(m, in);
+    i->node = object_find(m, OBJECT_NODE, in->actor.node);
     i->device = text_copy(m, in->type_name);
     i->address = copy_reported_address(m, in);
     if (object_register(m, &i->o) < 0) {

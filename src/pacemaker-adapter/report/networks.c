@@ -25,6 +25,15 @@ static bool is_reached_by_any_link(const struct external_state *external, const 
     return false;
 }
 
+/* Corosync's configuration has a node before Pacemaker does. Its interfaces wait for it, because
+ * the service cannot refer to a node that it does not know. */
+static bool has_reported_node(const struct report_builder *b, const json_t *interface)
+{
+    const struct reported_object *node =
+        g_hash_table_lookup(b->all->by_id, json_text_field(interface, "node"));
+    return node && node->is_there;
+}
+
 /* Judges the link to another node. */
 static enum link_verdict judge_link(struct report_builder *b, const json_t *interface)
 {
@@ -64,7 +73,7 @@ static void report_interface(struct report_builder *b, json_t *interface, enum l
         [LINK_UNKNOWN] = "Unavailable", [LINK_WORKS] = "Up", [LINK_BROKEN] = "Unreachable"};
     const struct reported_object *node =
         g_hash_table_lookup(b->all->by_id, json_text_field(interface, "node"));
-    const bool is_down = node && strcmp(json_text_field(node->last, "state"), "Down") == 0;
+    const bool is_down = strcmp(json_text_field(node->last, "state"), "Down") == 0;
     show_with_state(b, "interfaces", OBJECT_NETWORK_INTERFACE, interface,
                     states[is_down ? LINK_UNKNOWN : link]);
 }
@@ -82,7 +91,8 @@ static enum link_verdict judge_network(struct report_builder *b, const char *id)
     size_t i;
     bool has_working = false, has_broken = false;
     json_array_foreach (b->external->interfaces, i, each) {
-        if (strcmp(json_text_field(each, "network"), id) != 0 || is_own_interface(b, each))
+        if (strcmp(json_text_field(each, "network"), id) != 0 || is_own_interface(b, each) ||
+            !has_reported_node(b, each))
             continue;
         const enum link_verdict link = judge_link(b, each);
         has_working |= link == LINK_WORKS;
@@ -99,7 +109,7 @@ static void report_network(struct report_builder *b, json_t *network)
     size_t i;
     show_with_state(b, "networks", OBJECT_NETWORK, network, own == LINK_WORKS ? "Up" : "Down");
     json_array_foreach (b->external->interfaces, i, each) {
-        if (strcmp(json_text_field(each, "network"), id) == 0)
+        if (strcmp(json_text_field(each, "network"), id) == 0 && has_reported_node(b, each))
             report_interface(b, each, is_own_interface(b, each) ? own : judge_link(b, each));
     }
 }

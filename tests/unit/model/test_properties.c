@@ -38,7 +38,7 @@ static void add_network(struct fixture *f, const char *id, const char *subnet, c
 {
     _cleanup_free_ char *link = text_format("%s-i", id);
     STEP(f, 0, NETWORK_SEEN, .new_id = id, .name = id, .number = NETWORK_UP, DATA(subnet));
-    STEP(f, 0, NETINTERFACE_SEEN, .new_id = link, .name = link, .parent_id = id,
+    STEP(f, 0, NETINTERFACE_SEEN, .actor.node = "n1", .new_id = link, .name = link, .parent_id = id,
          .type_name = "eth0", .number = NETINTERFACE_UP, DATA(address));
 }
 

@@ -352,6 +352,14 @@ static void test_an_interface_belongs_to_the_node_that_reports_it(void **state)
     STEP(f, ERR_CLUSTER_NETWORK_NOT_FOUND, NETINTERFACE_SEEN, .new_id = "K", .name = "k",
          .parent_id = "none");
 
+    /* An interface has no node until a report names one, and the next report corrects it. */
+    assert_null(model_netinterface(f->m, "J")->node);
+    STEP_TWICE(f, NETINTERFACE_SEEN, .object_id = "J", .actor.node = "n2");
+    STEP_TWICE(f, NETINTERFACE_SEEN, .object_id = "J", .actor.node = "n1");
+    STEP(f, 0, NETINTERFACE_SEEN, .object_id = "J", .actor.node = "unknown");
+    EXPECT(f, "netinterface.common-property other Node=>Node=n2 engine",
+           "netinterface.common-property other Node=n2>Node=n1 engine");
+
     STEP(f, 0, NODE_GONE, .object_id = "2");
     assert_string_equal(read_only(f, i, "Node"), "");
     forget_log(f);
