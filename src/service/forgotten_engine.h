@@ -5,8 +5,9 @@
 #include "model/model.h"
 #include "service/options.h"
 
-/* Returns why the service must not run, or NULL. On the nodes of a cluster each embedded engine
- * would start the same resources. A state that is in use keeps its applications running. */
+/* Returns why the service must not start, or NULL. On the nodes of a cluster each embedded engine
+ * would start the same resources. A state is in use, and starts, if it has objects of its users or
+ * has ever had a resource. */
 const char *forgotten_engine_refusal(const struct options *o, const struct model *m);
 
 /* Returns a warning if Pacemaker runs on this machine now and no engine was chosen, otherwise

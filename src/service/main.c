@@ -341,14 +341,6 @@ static bool admits_client(void *context, const struct principal *client,
                           char ret_refusal[RPC_REFUSAL_SIZE])
 {
     const struct service *s = context;
-    /* The machine may have joined a cluster since the start. */
-    const char *refusal = forgotten_engine_refusal(s->options, pipeline_model(s->pipeline));
-    if (refusal) {
-        log_error("ended error=%s", log_quote(refusal));
-        snprintf(ret_refusal, RPC_REFUSAL_SIZE, "%s", refusal);
-        sd_event_exit(s->loop, EXIT_FAILURE);
-        return false;
-    }
     if (access_of(&s->access, client) != ACCESS_NONE || access_may_speak_for(&s->access, client))
         return true;
     access_explain(&s->access, client, ACCESS_READ, ret_refusal);

@@ -59,13 +59,28 @@ class ForgottenEngine(CliTest):
         service.restart()
         self.done("group", "show", "web")
 
-    def test_a_machine_that_joins_a_cluster_later(self) -> None:
+    def test_a_machine_that_joins_a_cluster_later_asks_at_the_next_start(self) -> None:
         configure_corosync(1)
         service = self.on_default_socket()
         service.start()
         configure_corosync(2)
-        self.assertIn(ASKED, service.run("group", "create", "web").stderr)
+        self.done("group", "list")
+        service.stop()
+        service.launch()
         self.assert_ends_and_asks(service)
+
+    def test_a_state_that_has_had_a_resource_keeps_running(self) -> None:
+        configure_corosync(1)
+        service = self.on_default_socket()
+        service.start()
+        self.do("group create web")
+        self.done("resource", "create", "app", "--group", "web", "--type", "Generic Application", "CommandLine=true")
+        configure_corosync(2)
+        self.do("resource delete app")
+        self.do("group delete web")
+        self.done("group", "list")
+        service.restart()
+        self.do("group create web")
 
     def test_a_private_service_runs(self) -> None:
         configure_corosync(2)
