@@ -58,6 +58,11 @@ class Names(unittest.TestCase):
             result = self.run_on(offered, [], "apt-get", "--simulate", "satisfy", *depends)
             self.assertEqual(sorted(re.findall(r"^Inst (\S+)", result.stdout, re.M)), expected, result.stderr)
 
+    def test_library_breaks_what_it_no_longer_serves(self):
+        oldest = re.search(r'RELEASE_OLDEST "(.*)"', read(f"{SOURCE}/src/base/release.h"))[1]
+        self.assertIn(f"\nBreaks: python3-clusport (<< {oldest})\n", read(f"{SOURCE}/packaging/debian/control"))
+        self.assertRegex(read(f"{SOURCE}/packaging/rpm/clusport.spec"), rf"\nConflicts: +%{{python_name}}-clusport < {oldest}\n")
+
 
 if __name__ == "__main__":
     if not shutil.which("apt-get"):
