@@ -271,3 +271,24 @@ const json_t *definition_find_property(const json_t *definition, const char *fie
     }
     return NULL;
 }
+
+int definition_find_override(const json_t *definition, const struct property *p,
+                             const char **ret_parameter)
+{
+    const json_t *declared = definition_find_property(definition, "name", p->name);
+    const char *parameter = json_object_get(definition, "properties")
+                                ? json_string_value(json_object_get(declared, "parameter"))
+                                : p->name;
+    const json_t *fixed =
+        parameter ? json_object_get(json_object_get(definition, "parameters"), parameter) : NULL;
+
+    *ret_parameter = NULL;
+    if (!fixed)
+        return 0;
+    _cleanup_free_ char *value = property_as_text(p), *fixed_value = default_as_text(fixed);
+    if (!value || !fixed_value)
+        return -ENOMEM;
+    if (*value && strcmp(value, fixed_value) != 0)
+        *ret_parameter = parameter;
+    return 0;
+}

@@ -63,4 +63,10 @@ int definition_resolve(const char *json, const struct property_table *properties
 const json_t *definition_find_property(const json_t *definition, const char *field,
                                        const char *value);
 
+/* Finds the fixed parameter that gives the agent another value than the property has.
+ * *ret_parameter points into the definition or the property, and is NULL if there is none, or if
+ * the property is empty. Returns 0 or -ENOMEM. */
+[[nodiscard]] int definition_find_override(const json_t *definition, const struct property *p,
+                                           const char **ret_parameter);
+
 #endif

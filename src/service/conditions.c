@@ -7,6 +7,7 @@
 #include "base/macro.h"
 #include "base/rfc3339.h"
 #include "base/text.h"
+#include "engine/fixed_parameter.h"
 #include "service/node/disk.h"
 
 #define LEAST_FREE_BYTES (256 << 10) /* the journal grows in such steps */
@@ -85,4 +86,25 @@ int conditions_append_own(json_t *list, const struct service *s)
         text_make_utf8(text);
     c.text = text;
     return conditions_append(list, c);
+}
+
+int conditions_append_ignored_values(json_t *list, const struct model *m)
+{
+    const struct map *types = model_objects(m, OBJECT_RESOURCE_TYPE);
+    for (struct map_entry *e = map_first(types); e; e = map_next(types, e)) {
+        const struct resource_type *t = e->value;
+        _cleanup_free_ char *text = NULL;
+        if (fixed_parameter_describe_stored(m, t, &text) < 0)
+            return -ENOMEM;
+        const struct service_condition c = {
+            .kind = "ignored-value",
+            .subject = t->o.name,
+            .text = text,
+            .remedy = "Take those resources offline. In the type's file, move the value from "
+                      "\"parameters\" to the property's \"default\". Then reload clusportd, and "
+                      "bring them online."};
+        if (text && conditions_append(list, c) < 0)
+            return -ENOMEM;
+    }
+    return 0;
 }

@@ -14,10 +14,12 @@ struct service_condition {
     int64_t since_ns;
 };
 
-/* Both append to a JSON array, and return a negative number if out of memory. A text of NULL means
+/* All append to a JSON array, and return a negative number if out of memory. A text of NULL means
  * that too. */
 int conditions_append(json_t *list, struct service_condition c);
 /* Appends what is wrong with this node's service. */
 int conditions_append_own(json_t *list, const struct service *s);
+/* Appends a condition for each type whose fixed parameters override values of its resources. */
+int conditions_append_ignored_values(json_t *list, const struct model *m);
 
 #endif

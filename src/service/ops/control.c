@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "engine/fixed_parameter.h"
 #include "model/creation.h"
 #include "model/disk.h"
 #include "service/node/disk.h"
@@ -412,6 +413,8 @@ static uint32_t check_documented(struct control *c, enum property_scope scope)
     _cleanup_free_ char *reason = NULL;
     uint32_t code =
         model_check_documented(c->model, c->object, scope, c->input->data, c->input->size, &reason);
+    if (!code && scope == PROPERTIES_PRIVATE)
+        code = fixed_parameter_check(c->model, c->object, c->input->data, c->input->size, &reason);
     if (reason && code)
         request_explain(c->request, "%s", reason);
     else if (reason &&

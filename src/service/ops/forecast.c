@@ -117,7 +117,9 @@ static int add_conditions_and_health(const struct request *r, json_t *forecast)
 {
     const struct pipeline *p = r->service->pipeline;
     const bool may_fold = read_forecast_query(r).may_fold;
-    if (conditions_append_own(json_object_get(forecast, "warnings"), r->service) < 0)
+    json_t *warnings = json_object_get(forecast, "warnings");
+    if (conditions_append_own(warnings, r->service) < 0 ||
+        conditions_append_ignored_values(warnings, request_model(r)) < 0)
         return -1;
     if (pipeline_storage_state(p) != STORAGE_FAILS)
         return forecast_add_health(request_model(r), pipeline_knows_states(p), may_fold, forecast);

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/json_text.h"
 #include "base/text.h"
+#include "engine/fixed_parameter.h"
 #include "engine/preview_warning.h"
 #include "model/forecast.h"
 #include "service/ops/disk_guard.h"
@@ -223,9 +224,12 @@ static uint32_t expand_property_list(struct previewed_change *c, enum command_ki
     struct model_command *command = add_previewed_command(c, kind);
     command->data = list->data;
     command->size = list->size;
-    const uint32_t code = model_check_documented(request_model(c->request), c->object,
-                                                 is_common ? PROPERTIES_COMMON : PROPERTIES_PRIVATE,
-                                                 list->data, list->size, &reason);
+    uint32_t code = model_check_documented(request_model(c->request), c->object,
+                                           is_common ? PROPERTIES_COMMON : PROPERTIES_PRIVATE,
+                                           list->data, list->size, &reason);
+    if (!code && !is_common)
+        code = fixed_parameter_check(request_model(c->request), c->object, list->data, list->size,
+                                     &reason);
     if (code && reason)
         request_explain(c->request, "%s", reason);
     return code;

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "change/property_list.h"
 #include "change/registry_batch.h"
+#include "engine/fixed_parameter.h"
 #include "service/ops/codes.h"
 #include "service/ops/key_view.h"
 #include "service/request.h"
@@ -139,6 +140,8 @@ static uint32_t key_properties_command(struct request *r, const struct key_prope
     uint32_t code = model_check_unmasked(request_model(r), k->object,
                                          k->is_private ? PROPERTIES_PRIVATE : PROPERTIES_COMMON,
                                          list.data, list.size, &reason);
+    if (!code && k->is_private)
+        code = fixed_parameter_check(request_model(r), k->object, list.data, list.size, &reason);
     if (reason)
         request_explain(r, "%s", reason);
     if (code)

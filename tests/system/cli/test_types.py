@@ -54,6 +54,37 @@ class TypeFiles(CliTest):
             self.assertEqual(definition["properties"][0]["format"], "sz")
             self.assertTrue(any('write "sz"' in mistake for mistake in definition["mistakes"]), definition)
 
+    def test_a_fixed_parameter_overrides_no_value_in_silence(self):
+        def define(**fields):
+            self.write("share.json", json.dumps({"name": "Share", "agent": "ocf:heartbeat:Dummy", **fields, "properties": [
+                {"name": "Clients", "format": "sz", "parameter": "fake", **({} if fields else {"default": "*"})},
+                {"name": "Note", "format": "sz"}]}))
+
+        def problems():
+            return [each["cause"] for each in json.loads(self.service.run("status", "--format", "json").stdout)["problems"]]
+
+        define()
+        self.start()
+        self.do("resource create payroll --group g --type Share Clients=192.0.2.7", "resource create public --group g --type Share")
+        define(parameters={"fake": "*"})
+        self.service.process.send_signal(signal.SIGHUP)
+        ignored = "has no effect, because the type 'Share' fixes the parameter fake to another value"
+        self.assertEqual(until(problems), [f"Clients of payroll {ignored}"])
+
+        key = f"Resources\\{self.show('public')['id']}\\Parameters"
+        for command in (("resource", "set", "public", "Clients=192.0.2.8"), ("resource", "set", "public", "Clients=192.0.2.8", "--dry-run"),
+                        ("resource", "create", "new", "--group", "g", "--type", "Share", "Clients=192.0.2.8"),
+                        ("registry", "set", key, "Clients", "192.0.2.8")):
+            self.assertIn(f"Clients {ignored}", self.refused(1, *command))
+        self.do("resource set payroll Clients=192.0.2.7 Note=kept", "resource online payroll --wait")
+        self.done("resource", "set", "public", "Clients=*")
+        self.do("resource set public Clients=")
+
+        define()
+        self.service.process.send_signal(signal.SIGHUP)
+        until(lambda: not [cause for cause in problems() if ignored in cause])
+        self.do("resource set public Clients=192.0.2.8")
+
     def test_any_mark_makes_a_secret(self):
         for i, mark in enumerate(MARKS):
             self.write(f"{i}.json", web(mark, f"Web{i}"))
