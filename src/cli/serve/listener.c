@@ -36,7 +36,9 @@ static int listen_at_path(const char *path, const char **ret_why)
     }
     memcpy(address.sun_path, path, strlen(path));
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd >= 0 && lstat(path, &st) == 0 && S_ISSOCK(st.st_mode)) {
+    if (fd < 0)
+        return -1;
+    if (lstat(path, &st) == 0 && S_ISSOCK(st.st_mode)) {
         if (connect(fd, (struct sockaddr *)&address, sizeof(address)) == 0) {
             *ret_why = "another program listens there";
             close(fd);
@@ -74,6 +76,10 @@ static int listen_at_address(struct http_listener *l, const char **ret_why)
         return -1;
     }
     int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1;
+    if (fd < 0) { /* as for IPv6 where the kernel lacks it */
+        freeaddrinfo(address);
+        return -1;
+    }
     setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
     if (address->ai_family == AF_INET6)
         setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
