@@ -252,7 +252,7 @@ static void check_fields(const struct type_check *c, const json_t *object,
                                        : type_value_is_false(value)
                                            ? "; it counts as false"
                                            : "; until then it counts as true"));
-        else if (f->kind == WORD)
+        else if (f->kind == WORD && f->words)
             check_word(c, line, name, value, f->words);
         for (size_t i = 0; f->name && f->words && i < json_array_size(value); i++)
             check_word(c, line, name, json_array_get(value, i), f->words);

@@ -326,14 +326,13 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
                                      {.name = "--common", .is_given = &s.common},
                                      {0}};
     int exit_code = take_setting(cli, &argc, argv, options, &s);
-    if (exit_code == 0 && s.common &&
-        !s.unchecked) /* the resource would lack its type's required properties */
-        exit_code = cli_usage(cli, "--common needs --unchecked here; without either, both kinds of "
-                                   "properties are accepted");
-    if (exit_code == 0 && !(group_name && type))
-        exit_code = cli_usage(cli, group_name ? "--type is missing" : "--group is missing");
     if (exit_code != 0)
         return exit_code;
+    if (s.common && !s.unchecked) /* the resource would lack its type's required properties */
+        return cli_usage(cli, "--common needs --unchecked here; without either, both kinds of "
+                              "properties are accepted");
+    if (!group_name || !type)
+        return cli_usage(cli, group_name ? "--type is missing" : "--group is missing");
     const char *name = argv[1];
     _cleanup_object_ struct cli_object group = cli_object_open(cli, CLI_GROUP, group_name);
     if (!group.handle)

@@ -53,7 +53,8 @@ static const struct cib_node *find_expected_node(const struct plan *p, const str
     int64_t best_score = 0;
     if (!config_is_unplaced(g))
         return g->owner;
-    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+    for (size_t i = 0; i < s->node_count; i++) {
+        const struct cib_node *n = &s->nodes[i];
         const int64_t score = score_of_location(find_first_start(p, g, n));
         if (score > best_score || (best && score == best_score && n == g->owner)) {
             best = n;
