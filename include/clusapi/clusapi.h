@@ -343,6 +343,7 @@ CLUSAPI_FUNCTION DWORD WINAPI SetClusterGroupName(HGROUP hGroup, LPCWSTR lpszGro
  * node. ERROR_IO_PENDING, ERROR_INVALID_STATE (a resource is pending),
  * ERROR_HOST_NODE_NOT_AVAILABLE (its node is down, or it cannot move to the destination),
  * ERROR_SHARING_PAUSED (the node is paused). 3.1.4.2.50.
+ * Differs: ERROR_DEPENDENCY_NOT_FOUND if a resource could write beneath its disk: clusport-disk(7).
  * On Pacemaker this can stop or move groups that must not share its node, or whose capacity it
  * needs. A resource that lacks a required property starts only when it gets that, and
  * ClusportGetReason() names it. If nothing else is left to start, that is ERROR_INVALID_STATE. */
@@ -460,7 +461,8 @@ CLUSAPI_FUNCTION DWORD WINAPI FailClusterResource(HRESOURCE hResource);
  * On Pacemaker this can move its group, as a failed start does, restart what is ordered after it,
  * and stop or move what must not share its node.
  * Differs: if it or a provider lacks a required property, Pacemaker gives ERROR_INVALID_STATE, and
- * ClusportGetReason() names the property. On a single machine the start fails. */
+ * ClusportGetReason() names the property. On a single machine the start fails. For
+ * ERROR_DEPENDENCY_NOT_FOUND see OnlineClusterGroup(). */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterResource(HRESOURCE hResource);
 /* Takes a resource offline, its dependents first. ERROR_IO_PENDING. A failed resource goes offline
  * too, as Microsoft's page says; 3.1.4.2.19 has ERROR_RESOURCE_FAILED. Differs: a pending resource

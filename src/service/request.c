@@ -11,6 +11,7 @@
 #include "rpc/result.h"
 #include "service/ops/codes.h"
 #include "service/ops/disk_guard.h"
+#include "service/ops/disk_paths.h"
 #include "service/ops/replica_guard.h"
 #include "service/setting_warnings.h"
 
@@ -245,8 +246,11 @@ static void add_warning_to_reply(struct request *r)
 {
     const char *first = r->flight.reason;
     const uint32_t result = r->flight.result;
-    if (!r->warning ||
-        (result && result != ERR_RESOURCE_PROPERTIES_STORED && result != ERR_IO_PENDING))
+    if (result && result != ERR_RESOURCE_PROPERTIES_STORED && result != ERR_IO_PENDING)
+        return;
+    if (r->edited_id) /* the command is done, so a lack of memory only costs the warning */
+        disk_paths_warn(r, r->edited_id);
+    if (!r->warning)
         return;
     _cleanup_free_ char *both = first && *first ? text_format("%s; %s", first, r->warning) : NULL;
     rpc_call_explain(r->call, both ? both : r->warning);
@@ -308,6 +312,10 @@ static void request_submit(struct request *r, struct model_command *command)
     command->actor.uid = client->uid;
     command->actor.pid = client->pid;
     command->detail = r->client->request_reason;
+    if (command->kind == COMMAND_CREATE_RESOURCE)
+        r->edited_id = request_text(r, command->new_id);
+    if (command->kind == COMMAND_SET_PRIVATE_PROPERTIES && command->object_type == OBJECT_RESOURCE)
+        r->edited_id = request_text(r, command->object_id);
     r->flight.wait.done = on_request_durable;
     if (r->pending_usec) /* without the timer the caller times out */
         sd_event_add_time(r->service->loop, &r->pending_timer, CLOCK_MONOTONIC, r->pending_usec,

@@ -4,10 +4,12 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/json_read.h"
 #include "base/json_text.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/disk.h"
+#include "model/starts.h"
 #include "service/node/disk.h"
 #include "service/ops/disk_claims.h"
 
@@ -23,6 +25,15 @@ static int add_mount_directory(const struct model *m, const struct resource *r, 
     if (!directory || !directory[strspn(directory, "/")])
         return 0;
     return json_object_set_new(directories, r->o.id, json_string(directory)) < 0 ? -ENOMEM : 0;
+}
+
+static int list_mount_directories(const struct model *m, json_t *directories)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    int r = 0;
+    for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
+        r = add_mount_directory(m, e->value, directories);
+    return r;
 }
 
 static bool is_property_on_disk(const struct resource *user, const struct property *p,
@@ -44,6 +55,7 @@ struct path_notes {
     const struct model *model;
     json_t *directories, *notes;
     bool with_remedies;
+    const struct resource *subject; /* only its notes as a user or as a disk count; may be NULL */
 };
 
 static bool have_common_owner(const struct model *m, const struct resource *a,
@@ -151,6 +163,8 @@ static int note_resource_paths(const struct path_notes *n, const struct resource
         const struct resource *disk = find_disk_of_property(n, user, p);
         if (!disk || list_contains(&seen, disk) || !needs_disk_dependency(n->model, user, disk))
             continue;
+        if (n->subject && n->subject != user && n->subject != disk)
+            continue;
         if (list_append(&seen, (void *)disk) < 0 || note_missing_dependency(n, user, p, disk) < 0)
             return -ENOMEM;
     }
@@ -164,11 +178,140 @@ int disk_paths_add_notes(const struct model *m, bool with_remedies, json_t *fore
     const struct path_notes n = {
         .model = m, .directories = directories, .notes = notes, .with_remedies = with_remedies};
     int r = json_object_set(forecast, "notes", notes) < 0 ? -ENOMEM : 0;
-    for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
-        r = add_mount_directory(m, e->value, directories);
+    if (r == 0)
+        r = list_mount_directories(m, directories);
     for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
         r = note_resource_paths(&n, e->value);
     return r;
+}
+
+/* ---- requests ---- */
+
+/* Spares most requests the search for the disks. */
+static bool has_absolute_path(const struct resource *r)
+{
+    for (size_t i = 0; i < r->o.private_.count; i++) {
+        const struct property *p = &r->o.private_.items[i];
+        if ((p->format == PROPERTY_SZ || p->format == PROPERTY_EXPAND_SZ) && p->size > 0 &&
+            *(const char *)p->data == '/')
+            return true;
+    }
+    return false;
+}
+
+static int note_paths_of_subject(const struct path_notes *n)
+{
+    const struct map *resources = model_objects(n->model, OBJECT_RESOURCE);
+    int r = list_mount_directories(n->model, n->directories);
+    if (r < 0 || !resource_is_mount(n->subject))
+        return r < 0 ? r : note_resource_paths(n, n->subject);
+    const char *directory = json_text_field(n->directories, n->subject->o.id);
+    for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e)) {
+        const struct resource *user = e->value;
+        bool is_concerned = user == n->subject;
+        for (size_t i = 0; i < user->o.private_.count && *directory && !is_concerned; i++)
+            is_concerned = is_property_on_disk(user, &user->o.private_.items[i], directory);
+        if (is_concerned)
+            r = note_resource_paths(n, user);
+    }
+    return r;
+}
+
+uint32_t disk_paths_warn(struct request *r, const char *resource_id)
+{
+    const struct resource *subject = model_resource(request_model(r), resource_id);
+    if (!subject || !has_absolute_path(subject))
+        return ERR_SUCCESS;
+    json_auto_t *directories = json_object(), *notes = json_array();
+    const struct path_notes n = {.model = request_model(r),
+                                 .directories = directories,
+                                 .notes = notes,
+                                 .with_remedies = true,
+                                 .subject = subject};
+    uint32_t code = note_paths_of_subject(&n) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+    for (size_t i = 0; i < json_array_size(notes) && !code; i++) {
+        const char *text = json_text_field(json_array_get(notes, i), "text");
+        const char *remedy = json_text_field(json_array_get(notes, i), "remedy");
+        _cleanup_free_ char *warning =
+            *remedy ? text_format("%s: run '%s'", text, remedy) : strdup(text);
+        /* A command that is cut could name another resource. */
+        if (r->warning && warning && strlen(r->warning) + strlen(warning) > NDR_REASON_MAX / 2)
+            break;
+        code = warning ? request_add_warning(r, warning) : ERR_NOT_ENOUGH_MEMORY;
+    }
+    return code;
+}
+
+/* Returns whether a disk with this one's directory is online, or is among the providers. */
+static bool is_directory_provided(const struct path_notes *n, const struct resource *disk,
+                                  const struct pointer_list *providers)
+{
+    const char *id, *wanted = json_text_field(n->directories, disk->o.id);
+    const json_t *value;
+    json_object_foreach (n->directories, id, value) {
+        const char *directory = json_string_value(value);
+        const struct resource *each = model_resource(n->model, id);
+        if (path_within(directory, wanted) && path_within(wanted, directory) &&
+            (each->o.state == RESOURCE_ONLINE || list_contains(providers, each)))
+            return true;
+    }
+    return false;
+}
+
+static uint32_t refuse_start_beneath_disk(struct request *r, const struct path_notes *n,
+                                          const struct resource *user, const struct property *p)
+{
+    _cleanup_(list_fini) struct pointer_list before_user = {0}, before_disk = {0};
+    const struct resource *disk = find_disk_of_property(n, user, p);
+    if (!disk || disk->group != user->group || !needs_disk_dependency(n->model, user, disk) ||
+        !can_add_dependency(user, disk))
+        return ERR_SUCCESS;
+    if (dependency_closure(user, PROVIDERS, &before_user) < 0 ||
+        dependency_closure(disk, PROVIDERS, &before_disk) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (list_contains(&before_disk, user) || is_directory_provided(n, disk, &before_user))
+        return ERR_SUCCESS;
+    _cleanup_free_ char *remedy = format_dependency_remedy(user, disk);
+    if (!remedy)
+        return ERR_NOT_ENOUGH_MEMORY;
+    request_explain(r,
+                    "'%s' has its %s on the disk '%s', but does not depend on it, and could write "
+                    "beneath it; run '%s' first, or repeat the request with --accept-data-loss",
+                    user->o.name, p->name, disk->o.name, remedy);
+    return ERR_DEPENDENCY_NOT_FOUND;
+}
+
+/* A move, a failover or a restart that is under way starts the resource anyway. */
+static bool would_online_start(const struct resource *r)
+{
+    if (r->o.state == RESOURCE_ONLINE || r->o.state == RESOURCE_ONLINE_PENDING)
+        return false;
+    return !r->want_online || r->o.state == RESOURCE_FAILED || r->group->o.state != GROUP_PENDING;
+}
+
+uint32_t disk_paths_check_online(struct request *r, const struct model_command *in)
+{
+    _cleanup_(starts_fini) struct starts starts = {0};
+    json_auto_t *directories = NULL;
+    const struct model *m = request_model(r);
+    if ((in->kind != COMMAND_ONLINE_GROUP && in->kind != COMMAND_ONLINE_RESOURCE) ||
+        r->ignores_resource_status || request_accepts_data_loss(r, in))
+        return ERR_SUCCESS;
+    uint32_t code = command_list_starts(m, in, &starts) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+    for (size_t i = 0; i < starts.resources.count && !code; i++) {
+        const struct resource *user = starts.resources.items[i];
+        if (!would_online_start(user) || resource_is_mount(user) || !has_absolute_path(user))
+            continue;
+        if (!directories) {
+            directories = json_object();
+            if (list_mount_directories(m, directories) < 0)
+                return ERR_NOT_ENOUGH_MEMORY;
+        }
+        const struct path_notes n = {.model = m, .directories = directories};
+        for (size_t k = 0; k < user->o.private_.count && !code; k++)
+            code = refuse_start_beneath_disk(r, &n, user, &user->o.private_.items[k]);
+    }
+    return code;
 }
 
 /* ---- previews ---- */

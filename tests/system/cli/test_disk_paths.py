@@ -1,14 +1,19 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Resources that have their files on a disk, in `check` and previews. test_disk_paths.py BUILD"""
+"""Resources that have their files on a disk, in `check`, requests and previews.
+test_disk_paths.py BUILD"""
 
 import json
 import os
+import re
+import shlex
 import shutil
 
 from commands import DUMMY, CliTest, run, run_shell
 from harness import SOURCE, main
 from scripted_adapter import PacemakerTest, group, resource
+
+BENEATH = "does not depend on it, and could write beneath it"
 
 
 class SingleMachine(CliTest):
@@ -42,6 +47,44 @@ class SingleMachine(CliTest):
             self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.json("check")["notes"], [])
 
+    def test_start_beneath_the_disk(self):
+        self.do(f"resource create 'my app' --group db {DUMMY} fake=/srv/db/www")
+        for line in "group online db", "group online db --dry-run", "resource online 'my app'":
+            said = self.refused(1, *shlex.split(line))
+            self.assertIn(BENEATH, said)
+        self.assertEqual(self.show("data")["state"], "Offline")
+        self.assertEqual(run_shell("-c", re.search("run '(.*)' first", said)[1]).returncode, 0)
+        self.do("group online db --wait")
+
+    def test_starts_that_pass(self):
+        self.do(f"resource create app --group db {DUMMY} fake=/srv/db",
+                "resource online app --wait --accept-data-loss", "resource restart app",
+                "group online db --wait",  # only the disks start, one on the other
+                "resource offline app --wait", "resource online app --wait",
+                "group offline db --wait")
+        self.do("resource depend data app", "group online db --wait", "group offline db --wait",
+                "resource undepend data app")
+        self.assertIn(BENEATH, self.refused(1, "resource", "online", "app"))
+        self.do("resource create spare --group db --type 'Physical Disk' Device=none "
+                "Directory=/srv/db", "resource depend app spare", "resource online app --wait")
+
+    def test_create_and_set_print_the_note(self):
+        def warning(line):
+            result = run(*shlex.split(line))
+            self.assertEqual(result.returncode, 0, result.stderr)
+            return result.stderr
+        note = "app has its fake on the disk {0}, but does not depend on it: run " \
+               "'clusport resource depend app {0}'"
+        self.assertIn(note.format("data"),
+                      warning(f"resource create app --group db {DUMMY} fake=/srv/db"))
+        self.assertEqual(warning("resource set app fake=/srv/new/www"), "")
+        self.assertIn(note.format("new"),
+                      warning("resource create new --group db --type 'Physical Disk' "
+                              "Device=none Directory=/srv/new"))
+        self.assertIn(note.format("data"), warning("resource set app fake=/srv/db/www"))
+        self.do("resource depend app data")
+        self.assertEqual(warning("resource set app fake=/srv/db"), "")
+
     def test_disk_under_another_group(self):
         self.do(f"resource create page --group web {DUMMY} fake=/srv/db/www",
                 "group online db --wait", "group offline db --safe --dry-run",
@@ -70,6 +113,21 @@ class Pacemaker(PacemakerTest):
         self.assertEqual({note["text"].split()[0]: bool(note["remedy"]) for note in notes
                           if note["kind"] == "disk-dependency"},
                          {"free": True, "bound": False, "guest": False})
+
+    def test_only_an_online_with_a_remedy_is_refused(self):
+        def members(of, wanted=False):
+            state = {"state": "Offline", "node": None, "wanted": wanted}
+            return [resource(f"{of}-d", of, **state, agent="ocf:clusport:physical-disk",
+                             parameters={"device": "nfs:/", "directory": f"/srv/{of}"}),
+                    resource(f"{of}-a", of, **state, parameters={"fake": f"/srv/{of}"})]
+        self.start(groups=[group("own", "Offline"), group("moving", "Pending"),
+                           group("pcs", "Offline", kind="group", settings={"kind": "group"})],
+                   resources=members("own") + members("pcs") + members("moving", wanted=True))
+        self.assertIn("'clusport resource depend own-a own-d'",
+                      self.refused(1, "group", "online", "own"))
+        self.assertEqual(self.requests, [])
+        self.do("group online pcs", "group online moving", "group move own node2",
+                "node pause node1 --drain", "resource cleanup own-a")
 
     def test_only_what_stays_on_the_node_loses_the_disk(self):
         user = {"parameters": {"fake": "/srv/www"}}
