@@ -3,7 +3,7 @@ attend_sources = files('attend/check.c', 'attend/lines.c', 'attend/log.c', 'atte
 disk_sources = files('disk/block.c', 'disk/lookup.c', 'disk/main.c', 'disk/monitor.c',
   'disk/mounts.c', 'disk/note.c', 'disk/parameters.c', 'disk/start.c', 'disk/stop.c',
   'disk/unmount.c', 'disk/users.c', 'disk/util.c', 'disk/containers.c',
-  'disk/beneath.c', 'disk/container_name.c') + device_claim_source
+  'disk/beneath.c', 'disk/container_name.c', 'disk/last_owner.c') + device_claim_source
 # The same layout in the build tree, provider/agent, so that --ocf-path can name it.
 subdir('clusport')
 

@@ -5,7 +5,7 @@ shipped_agents = [executable('.attend', attend_sources, dependencies: base_dep, 
 shipped_agents += custom_target('agent-owned', input: '.owned', output: '.owned', command: copy, install: true,
   install_dir: prefix / 'lib/ocf/resource.d/clusport')
 shipped_agents += executable('physical-disk', disk_sources,
-  dependencies: [base_dep, mount_dep, blkid_dep], install: true,
+  dependencies: [base_dep, rpc_dep, mount_dep, blkid_dep], install: true,
   install_dir: prefix / 'lib/ocf/resource.d/clusport')
 foreach agent : ['file-share', 'generic-application', 'generic-script', 'generic-service', 'group', 'ip-address',
   'network-name']

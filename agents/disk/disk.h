@@ -73,7 +73,7 @@ struct disk {
     unsigned long flags; /* the MS_ flags among the options */
     int check_level;
     int timeout_ms; /* 0 if the caller has set none */
-    bool is_poll, is_clone;
+    bool is_poll, is_clone, is_run_by_pacemaker;
     bool may_end_processes, may_be_cloned, stops_fast;
 };
 
@@ -268,6 +268,12 @@ char *container_name(const struct mount_namespace *n, const struct mounts *own);
 
 /* Returns OCF_DEGRADED with their names as the reason, or OCF_SUCCESS. It never fails. */
 int beneath_check_containers(const struct disk *d, const struct mount *ours);
+
+/* ---- last_owner.c: the node on which the disk was last online ---- */
+
+/* Returns the malloc'ed "e2fsck (4711) holds the device exclusively on node1". Returns NULL if no
+ * process there does, and also without an answer. */
+char *last_owner_find_holder(const struct disk *d);
 
 /* ---- monitor.c, start.c, stop.c: the actions, which return an OCF code ---- */
 

@@ -72,6 +72,7 @@ struct disk disk_read_parameters(void)
         .timeout_ms = variable_as_number("OCF_RESKEY_CRM_meta_timeout"),
         .is_poll = variable_as_number("OCF_RESKEY_CRM_meta_interval") > 0,
         .is_clone = variable_as_number("OCF_RESKEY_CRM_meta_clone_max") > 0,
+        .is_run_by_pacemaker = getenv("OCF_RESKEY_CRM_meta_on_node_uuid"),
         .may_end_processes = is_parameter_true("force_unmount") ||
                              is_word_of(parameter_value("force_unmount"), "safe move"),
         .may_be_cloned = is_parameter_true("force_clones"),

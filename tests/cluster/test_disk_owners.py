@@ -46,6 +46,19 @@ class SharedDisks(Nodes):
         return [node for node in self.nodes
                 if f" {directory} " in self.inside(node, "cat", "/proc/mounts")]
 
+    def hold(self, node, device, flags, before="true"):
+        """Starts a process that opens the device, and returns a function that ends it."""
+        program = (f"import os, signal; os.system('{before}'); os.open('{device}', {flags}); "
+                   "open('/run/holder', 'w').write(str(os.getpid())); signal.pause()")
+        self.inside(node, "sh", "-c", 'python3 -c "$0" >/dev/null 2>&1 &', program)
+        until(lambda: self.inside(node, "sh", "-c", "cat /run/holder 2>/dev/null || :"), "the open")
+
+        def release():
+            self.inside(node, "sh", "-c", "p=$(cat /run/holder) || exit 0; rm /run/holder; "
+                        "kill $p; while [ -e /proc/$p/fd/0 ]; do :; done")
+        self.addCleanup(release)
+        return release
+
     def clean_up_by_api(self, name):
         with mock.patch.dict(os.environ, self.environment("node1")):
             cluster = call("OpenCluster", None)
@@ -122,18 +135,80 @@ class Owners(SharedDisks):
         self.own_group("fsck", "checked", "Physical Disk", f"Device={device}", "Directory=/run/checked")
         self.clusport("node1", "group", "online", "fsck", "--node", "node1", "--wait")
         self.settle()
-        check = ("import os, signal, subprocess; subprocess.run(['umount', '/run/checked']); "
-                 f"os.open('{device}', os.O_RDWR | os.O_EXCL); signal.pause()")
-        self.inside("node1", "sh", "-c", 'python3 -c "$0" >/dev/null 2>&1 & echo $! >/run/check.pid', check)
+        release = self.hold("node1", device, "os.O_RDWR | os.O_EXCL", "umount /run/checked")
         until(lambda: "holds the device exclusively" in self.attempt("node2", "status").stdout,
               "the failed start")
         self.settle()
         self.assertEqual(self.hosts("/run/checked"), [])
         self.assertIn("holds the device exclusively on node1",
                       self.refused("node2", "resource", "cleanup", "checked"))
-        self.inside("node1", "sh", "-c", "p=$(cat /run/check.pid); kill $p; while [ -e /proc/$p/fd/0 ]; do :; done")
+        release()
         self.clusport("node2", "group", "online", "fsck", "--wait")
         self.assertEqual(len(self.hosts("/run/checked")), 1)
+
+    def test_check_after_the_restarts_are_used_up(self):
+        device = self.share_disk("worn")
+        self.own_group("gworn", "worn", "Physical Disk", f"Device={device}", "Directory=/run/worn")
+        self.clusport("node1", "group", "online", "gworn", "--node", "node1", "--wait")
+        for name, value in ("last-failure", int(time.time())), ("fail-count", 3):
+            self.inside("node1", "attrd_updater", "-n", f"{name}-worn#monitor_60000",
+                        "-U", str(value))
+        self.settle()
+        self.hold("node1", device, "os.O_RDWR | os.O_EXCL", "umount /run/worn")
+        reason = "holds the device exclusively on node1"
+        until(lambda: reason in self.attempt("node2", "status").stdout, "the failed start on node2")
+        self.settle()
+        self.assertEqual(self.hosts("/run/worn"), [])
+        self.clusport("node2", "group", "online", "gworn", "--node", "node2", "--wait",
+                      "--accept-data-loss")
+        self.assertEqual(self.hosts("/run/worn"), ["node2"])
+
+    def test_writer_on_the_last_owner(self):
+        device = self.share_disk("dd")
+        self.own_group("gdd", "dd", "Physical Disk", f"Device={device}", "Directory=/run/dd")
+        self.clusport("node1", "group", "online", "gdd", "--node", "node1", "--wait")
+        self.clusport("node1", "group", "offline", "gdd", "--wait")
+        self.clusport("node1", "group", "move", "gdd", "--node", "node2", "--wait")
+        self.hold("node1", device, "os.O_WRONLY")
+        reason = "has the device open for writing on node1"
+        self.assertIn(reason, self.refused("node2", "group", "online", "gdd"))
+        self.clusport("node2", "group", "online", "gdd", "--dry-run", "--accept-data-loss")
+        self.inside("node1", "crm_resource", "--resource", "dd", "--meta", "--set-parameter",
+                    "target-role", "--parameter-value", "Started")
+        until(lambda: reason in self.attempt("node2", "status").stdout, "the failed start")
+        self.settle()
+        self.assertEqual(self.hosts("/run/dd"), [])
+
+        service = self.inside("node1", "pgrep", "-x", "clusportd").strip()
+        self.inside("node1", "kill", "-STOP", service)
+        try:
+            self.inside("node2", "crm_resource", "--cleanup", "--resource", "dd")
+            until(lambda: self.hosts("/run/dd") == ["node2"], "the start beside a silent node")
+        finally:
+            self.inside("node1", "kill", "-CONT", service)
+        self.wait(self.nodes, "state=online", "resource", "dd")
+        self.clusport("node2", "group", "move", "gdd", "--node", "node1", "--wait",
+                      "--accept-data-loss")
+        self.assertEqual(self.hosts("/run/dd"), ["node1"])
+
+    def test_application_beneath_its_disk(self):
+        device = self.share_disk("base")
+        self.own_group("shop", "base", "Physical Disk", f"Device={device}", "Directory=/run/base")
+        remedy = "clusport resource depend till base"
+        self.assertIn(remedy, self.attempt(
+            "node2", "resource", "create", "till", "--group", "shop",
+            "--type", "Generic Application", "CommandLine=/bin/sleep infinity",
+            "CurrentDirectory=/run/base").stderr)
+        self.assertIn(remedy, self.refused("node2", "group", "online", "shop"))
+        self.clusport("node2", "resource", "online", "base", "--wait")
+        self.clusport("node2", "group", "online", "shop", "--wait")
+        for node in self.nodes:
+            self.clusport("node2", "group", "move", "shop", "--node", node, "--wait")
+        self.clusport("node2", "resource", "offline", "base", "--wait")
+        self.clusport("node2", "resource", "restart", "till")
+        self.clusport("node2", "group", "offline", "shop", "--wait")
+        self.clusport("node2", *remedy.split()[1:])
+        self.clusport("node2", "group", "online", "shop", "--wait")
 
     def test_mount_by_hand_during_maintenance(self):
         device = self.share_disk("held")
@@ -454,6 +529,20 @@ class Owners(SharedDisks):
 
 
 class NodeDown(SharedDisks):
+    def test_failover_beside_a_holder_on_a_third_node(self):
+        image = f"{self.new_folder()}/image"
+        devices = self.create_file_system(image), self.attach(image), self.attach(image)
+        for node, device in zip(self.nodes, devices):
+            self.inside(node, "ln", "-s", device, "/run/past.dev")
+        self.own_group("gpast", "past", "Physical Disk", "Device=/run/past.dev",
+                       "Directory=/run/past")
+        self.clusport("node1", "resource", "owners", "past", "node1", "node3")
+        self.clusport("node1", "group", "online", "gpast", "--node", "node3", "--wait")
+        self.hold("node2", "/run/past.dev", "os.O_RDWR | os.O_EXCL")
+        self.addCleanup(self.make_whole)
+        nodes.lab("kill", "--wait", "node3", check=True)
+        until(lambda: " /run/past " in self.inside("node1", "cat", "/proc/mounts"), "the failover")
+
     def test_retry_beside_a_rescue(self):
         """A cleanup then goes from node to node, so the disk need not start where its mount is."""
         device = self.share_disk("left")

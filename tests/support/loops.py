@@ -17,7 +17,7 @@ from namespaces import enter_namespaces
 from service import reap_orphans
 
 LOOP_CONFIGURE, LOOP_CTL_GET_FREE = 0x4C0A, 0x4C82
-READ_ONLY, AUTOCLEAR = 1, 4
+READ_ONLY, AUTOCLEAR, PARTITIONED = 1, 4, 8
 
 
 def isolate_disks() -> None:

@@ -192,6 +192,16 @@ const struct disk_content *block_device_content(struct block_device *b)
     return c;
 }
 
+void block_devices_trust_udev(struct block_devices *all)
+{
+    BLOCK_DEVICE_FOREACH (b, all) {
+        if (b->has_content || b->read || sd_device_get_is_initialized(b->device) <= 0)
+            continue;
+        fill_disk_content(NULL, b->device, &b->content);
+        b->has_content = true;
+    }
+}
+
 void disk_read_content(sd_device *d, struct disk_content *ret)
 {
     *ret = *block_device_content(&(struct block_device){.device = d});

@@ -45,6 +45,9 @@ struct block_devices {
 int block_devices_list(struct block_devices *ret);
 /* Adds a device unless it is listed or does not exist. Returns 0 or -ENOMEM. */
 int block_devices_add(struct block_devices *all, dev_t number);
+/* Spares the devices that udev knows a read. They get no identity, and what other nodes have
+ * written is missed. */
+void block_devices_trust_udev(struct block_devices *all);
 /* Reads the contents side by side, so that the waits for hung devices do not add up. */
 void block_devices_begin_reads(struct block_devices *all);
 void block_devices_fini(struct block_devices *all);

@@ -73,6 +73,12 @@ static node_work find_node_work(uint32_t code)
         return identify_disks;
     case LIST_MOUNTS:
         return list_node_mounts;
+    case FIND_DISK_HOLDER:
+        return find_disk_holder;
+    case ACCEPT_DISK_HOLDERS:
+        return accept_disk_holders;
+    case COMPARE_DISKS:
+        return compare_disks;
     case READ_TIMEOUTS:
         return read_advertised_timeouts;
     case DESCRIBE_UNITS:

@@ -52,7 +52,7 @@ uint32_t check_new_resource(const struct node_question *q, struct buffer *answer
 /* Asks what is wrong with the node's service. The answer is a JSON array of conditions. */
 #define LIST_CONDITIONS 7
 /* Asks which block devices are mounted, in any namespace, and after 1.7 which of the named ones a
- * process holds exclusively. `input` is as for IDENTIFY_DISKS. The answer is a JSON array with the
+ * process holds. `input` is as for IDENTIFY_DISKS. The answer is a JSON array with the
  * fields of `struct node_mount`. */
 #define LIST_MOUNTS 8
 uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer);
@@ -65,6 +65,20 @@ uint32_t read_advertised_timeouts(const struct node_question *q, struct buffer *
  * systemd. */
 #define DESCRIBE_UNITS 10
 uint32_t describe_units(const struct node_question *q, struct buffer *answer);
+/* Asks whether a process that nobody has accepted holds an unmounted device. `input` is as for
+ * IDENTIFY_DISKS. The answer is empty, or names the process and its hold, without a NUL. Release
+ * 1.8 knows neither this question nor the following ones. */
+#define FIND_DISK_HOLDER 11
+uint32_t find_disk_holder(const struct node_question *q, struct buffer *answer);
+/* Tells the node that a client has accepted the loss of data, so that the processes which have the
+ * devices open now hold up no agent. `input` is as for IDENTIFY_DISKS. */
+#define ACCEPT_DISK_HOLDERS 12
+uint32_t accept_disk_holders(const struct node_question *q, struct buffer *answer);
+/* Asks a single machine which names stand for the devices of a request. It works like
+ * IDENTIFY_DISKS, but the request's names have `true` in `input`, an identity is the number of a
+ * device, and the names of other devices get none. So those need not be read. */
+#define COMPARE_DISKS 13
+uint32_t compare_disks(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

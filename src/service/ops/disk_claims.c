@@ -163,7 +163,11 @@ static void ask_node_about_claims(struct survey *s, const struct disk_claims *al
     _cleanup_(buffer_fini) struct buffer text = {0};
     json_auto_t *names = json_object();
     DISK_CLAIM_FOREACH (c, all) {
-        if (list_contains(&c->nodes, n))
+        if (q->code == COMPARE_DISKS && json_is_true(json_object_get(names, c->name)))
+            continue;
+        if (q->code == COMPARE_DISKS && c->is_requested)
+            survey_note_result(s, json_object_set_new(names, c->name, json_true()));
+        else if (list_contains(&c->nodes, n))
             survey_note_result(s, json_object_set_new(names, c->name, json_array()));
         if (q->code == LIST_MOUNTS) /* a mount by hand needs no possible owner */
             survey_note_result(s, json_object_set_new(names, c->device, json_array()));
@@ -191,9 +195,9 @@ static void ask_nodes_about_claims(struct survey *s, const struct disk_claims *a
 
 void disk_claims_identify(struct survey *s, const struct disk_claims *all)
 {
+    const uint32_t code = all->is_on_single_machine ? COMPARE_DISKS : IDENTIFY_DISKS;
     s->disks = json_object();
-    ask_nodes_about_claims(s, all,
-                           (struct claims_question){IDENTIFY_DISKS, on_disks_identified, s->disks});
+    ask_nodes_about_claims(s, all, (struct claims_question){code, on_disks_identified, s->disks});
 }
 
 void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all)
@@ -202,6 +206,35 @@ void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all)
     s->mounts = json_object();
     ask_nodes_about_claims(s, all,
                            (struct claims_question){LIST_MOUNTS, on_mounts_listed, s->mounts});
+}
+
+bool disk_claim_heeds_holders(const struct disk_claim *c)
+{
+    return c->may_mount && !c->is_of_directory && resource_is_physical_disk(c->resource);
+}
+
+/* A node that does not answer this will not answer the agent either. */
+static void on_holders_accepted(struct survey *, const struct survey_answer *)
+{
+}
+
+void disk_claims_accept_holders(struct survey *s, const struct disk_claims *all)
+{
+    const struct map *nodes = model_objects(survey_model(s), OBJECT_NODE);
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    json_auto_t *names = json_object();
+    DISK_CLAIM_FOREACH (c, all) {
+        if (disk_claim_heeds_holders(c))
+            survey_note_result(s, json_object_set_new(names, c->device, json_array()));
+    }
+    if (!names || json_text_append(names, &text) < 0 || buffer_append(&text, "", 1) < 0)
+        s->lacks_memory = true;
+    for (struct map_entry *e = map_first(nodes); e && !s->lacks_memory; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        if (survey_can_ask(n))
+            survey_ask(s, n->o.name, ACCEPT_DISK_HOLDERS, (const char *)text.data,
+                       on_holders_accepted);
+    }
 }
 
 const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,

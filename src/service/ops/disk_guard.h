@@ -9,7 +9,10 @@
  * loss of data for all but a second owner, which would outlast the request.
  *
  * On a single machine it refuses only a second owner whose mount the stop of the first would take,
- * or the reverse. That corrupts nothing, so a client can accept it. */
+ * or the reverse. That corrupts nothing, so a client can accept it.
+ *
+ * The agent of a Physical Disk looks for processes that hold its device. If the client has accepted
+ * the loss of data, the nodes note the present ones for it before the request goes on. */
 
 typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
                                void *context);

@@ -2,13 +2,17 @@
 # SPDX-License-Identifier: MIT
 """Two groups of a single machine want one disk: test_disk_groups.py BUILD. Root."""
 
+import glob
 import itertools
 import os
+import shutil
+import signal
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from disk_case import DiskTest, is_free, is_mounted
 from files import shell
-from harness import main
+from harness import main, until
 from loops import isolate_disks
 from service import Service
 
@@ -71,6 +75,55 @@ class Groups(DiskTest):
         self.expect_refusal("group online g-new", "old")
         self.ask("group online g-new --wait --accept-data-loss")
         self.assertTrue(is_mounted("data") and is_mounted("other"))
+
+    def test_names_of_one_disk(self) -> None:
+        names = self.device, f"LABEL={self.label}"
+        for i, (old, new) in enumerate(itertools.product(names, names)):
+            self.add(f"old{i}", DISK, old, "data")
+            self.add(f"new{i}", STOCK, new, "other")
+            self.ask(f"group online g-old{i} --wait")
+            self.expect_refusal(f"group online g-new{i}", f"old{i}")
+            self.ask(f"group offline g-old{i} --wait")
+
+    def test_hung_disk_of_another_group_is_not_read(self) -> None:
+        if not os.access("/dev/fuse", os.W_OK) or not shutil.which("bindfs"):
+            self.skipTest("this needs FUSE and bindfs")
+        shell("mkdir path storage; mkfs.ext4 -q -L far storage/image 4M")
+        carrier = self.enterContext(subprocess.Popen(["bindfs", "-f", "storage", "path"]))
+        self.addCleanup(carrier.kill)
+        until(lambda: os.path.ismount("path"), "the path to the storage")
+        hung = self.attach("path/image")
+        shell(f"losetup --direct-io=on {hung}; blockdev --flushbufs {hung}")
+        for name, device in ("path", hung), ("label", "LABEL=far"):
+            self.add(name, STOCK, device, name + "-data")
+        self.add("new", STOCK, self.device, "data")
+        carrier.send_signal(signal.SIGSTOP)
+        self.addCleanup(carrier.send_signal, signal.SIGCONT)
+        self.ask("group online g-new --wait")
+        files = glob.glob(f"/proc/{self.service.process.pid}/fd/*")
+        self.assertNotIn(hung, map(os.path.realpath, files))  # a read would still hang
+
+    def test_override_reaches_the_agent(self) -> None:
+        def begin_writer() -> subprocess.Popen[bytes]:
+            return self.python(f"import os; os.open('{self.device}', os.O_WRONLY)")
+
+        def expect_failure(name: str, pid: int) -> None:
+            result = self.service.run("group", "online", f"g-{name}", "--wait")
+            self.assertIn(f"({pid}) has the device open for writing", result.stderr)
+            self.assertFalse(is_mounted("data"))
+            self.ask(f"group offline g-{name} --wait")
+        for name, device in ("path", self.device), ("label", f"LABEL={self.label}"):
+            self.add(name, DISK, device, "data")
+            writers = [begin_writer()]
+            self.ask(f"group online g-{name} --dry-run --accept-data-loss")
+            expect_failure(name, writers[0].pid)
+            self.ask(f"group online g-{name} --wait --accept-data-loss")
+            self.assertTrue(is_mounted("data"))
+            self.ask(f"group offline g-{name} --wait")
+            writers.append(begin_writer())  # nobody has accepted this one
+            expect_failure(name, writers[1].pid)
+            for writer in writers:
+                writer.communicate(b"\n")
 
     def test_one_of_two_simultaneous_requests_is_refused(self) -> None:
         self.add("old", DISK, self.device, "data")

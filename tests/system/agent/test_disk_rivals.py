@@ -3,11 +3,14 @@
 """Another resource or a program has the device: test_disk_rivals.py BUILD. Root."""
 
 import os
+import socket
+import stat
+from unittest import mock
 
 from disk_case import CONFIGURED, FAILED, NOTE, STOPPED, DiskTest, is_mounted
 from files import read, shell, write, write_script
 from harness import main, until
-from loops import isolate_disks
+from loops import PARTITIONED, isolate_disks
 
 
 class Handover(DiskTest):
@@ -72,7 +75,7 @@ class Handover(DiskTest):
 
 
 class Held(DiskTest):
-    """A program opens the device exclusively, as fsck does."""
+    """A program opens the device exclusively, as fsck does, or for writing, as dd does."""
 
     def hold(self, device, flags="os.O_RDWR | os.O_EXCL"):
         return self.python(f"import os; os.open('{device}', {flags})")
@@ -97,6 +100,40 @@ class Held(DiskTest):
 
     def test_type_that_sysfs_need_not_show(self):
         self.check_after_unmount("ext2")
+
+    def test_writer_holds_the_device(self):
+        writer = self.hold(self.new_disk(), "os.O_WRONLY")
+        self.expect("start", CONFIGURED, f"({writer.pid}) has the device open for writing")
+        self.assertFalse(is_mounted("data"))
+        writer.communicate(b"\n")
+        self.expect("start")
+        self.expect_stop()
+
+    def test_partition_editor_holds_no_partition(self):
+        shell("truncate -s 8M image")
+        disk = self.attach("image", PARTITIONED)
+        shell(f"addpart {disk} 1 2048 8192")
+        number = read(f"/sys/class/block/{os.path.basename(disk)}p1/dev").split(":")
+        os.mknod(f"{disk}p1", stat.S_IFBLK | 0o600, os.makedev(*map(int, number)))
+        self.addCleanup(os.unlink, f"{disk}p1")
+        shell(f"mkfs.ext4 -q {disk}p1")
+        self.parameters.update(device=f"{disk}p1", fstype="ext4")
+        editor = self.hold(disk, "os.O_RDWR")
+        self.expect("start")
+        self.expect_stop(spared=[editor])
+        holder = self.hold(disk)
+        editor.communicate(b"\n")
+        self.expect("start", CONFIGURED, f"({holder.pid}) holds the device exclusively")
+
+    def test_start_needs_no_answer_about_the_last_owner(self):
+        self.new_disk()
+        with socket.socket(socket.AF_UNIX) as mute:
+            mute.bind("mute")
+            mute.listen()
+            for name in "missing", "mute":
+                with mock.patch.dict(os.environ, CLUSPORT_SOCKET=f"{self.folder}/{name}"):
+                    self.expect("start", said="gave no answer", CRM_meta_on_node_uuid=1)
+                self.expect_stop()
 
     def test_check_begins_just_before_the_mount(self):
         device = self.new_disk()

@@ -392,6 +392,11 @@ class Owners(ClusterTest):
                          reason=f"cat ({check.pid}) holds the device exclusively on node")
             self.granted("resource online read")  # this process has it open
         self.granted("resource online path")
+        with open(checked, "r+b") as device:
+            restore = self.enterContext(
+                subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=device))
+        self.refused("resource online path", "resource online tag",
+                     reason=f"cat ({restore.pid}) has the device open for writing on node")
 
     def test_mount_by_hand(self):
         free, read, gfs, filled = (self.create() for _ in range(4))
