@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "agent/error_line.h"
+#include "base/program_output.h"
 
 /* `attend` runs commands for the agent generic-application, whose parameters come in the
  * environment:
@@ -76,6 +77,11 @@ struct lines {
     bool begins_in_word;     /* the start of its first word is in the part before */
     struct error_line words; /* fills `last` */
     int64_t last_ms;         /* time at which `last` was read */
+    struct kept_line {
+        char text[LINE_SIZE];
+        int64_t read_ms;
+    } recent[PROGRAM_OUTPUT_LINES]; /* a ring of the last lines */
+    size_t count;                   /* number of all lines */
 };
 
 void lines_init(struct lines *l, int fd, bool is_logged);
@@ -83,8 +89,8 @@ void lines_read(struct lines *l);
 /* Reads what is in the pipe now, and no more, because other processes may print forever. Completes
  * the last line. */
 void lines_drain(struct lines *l);
-/* Writes how a process ended, with its last words: "with exit code 3: port in use". status is that
- * of waitpid(). */
+/* Writes how a process ended, with its last words: "with exit code 3: port in use". A usual cause
+ * that only an earlier line shows follows in parentheses. status is that of waitpid(). */
 void lines_describe_end(const struct lines *l, int status, char *ret, size_t size);
 
 /* ---- check.c ---- */

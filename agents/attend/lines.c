@@ -8,16 +8,43 @@
 
 #include "attend.h"
 #include "base/clock.h"
+#include "base/macro.h"
 
 #define READ_SIZE 4096
 #define RECENT_MS 3000     /* an older line may have nothing to do with the end */
 #define UNRELATED_MS 10000 /* after this time even a fatal error gives way to the next line */
+#define WHOLE_LINE 100     /* an agent shortens the reason for Pacemaker if the line is longer, */
+#define KEPT_END 56        /* and keeps this many bytes of its end */
 #define MAX_CHARACTER 4    /* bytes of UTF-8 */
 
 void lines_init(struct lines *l, int fd, bool is_logged)
 {
     *l = (struct lines){.fd = fd, .is_logged = is_logged};
     l->words = (struct error_line){.line = l->last, .size = sizeof(l->last)};
+}
+
+/* Only the end of the output is searched, because a busy server prints many lines. */
+static void lines_keep(struct lines *l, const char *line, int64_t now_ms)
+{
+    struct kept_line *kept = &l->recent[l->count++ % ARRAY_SIZE(l->recent)];
+    strcpy(kept->text, line);
+    kept->read_ms = now_ms;
+}
+
+/* Returns the usual cause that the chosen line or another recent one shows, or NULL if there is
+ * none, or if the service finds it in the chosen line itself. */
+static const char *find_unsaid_cause(const struct lines *l, int64_t now_ms)
+{
+    const size_t length = strlen(l->last);
+    if (program_output_name_cause(l->last + (length > WHOLE_LINE ? length - KEPT_END : 0)))
+        return NULL;
+    const char *cause = program_output_name_cause(l->last);
+    for (size_t back = 1; !cause && back <= MIN(l->count, ARRAY_SIZE(l->recent)); back++) {
+        const struct kept_line *kept = &l->recent[(l->count - back) % ARRAY_SIZE(l->recent)];
+        if (now_ms - kept->read_ms <= RECENT_MS)
+            cause = program_output_name_cause(kept->text);
+    }
+    return cause;
 }
 
 static void lines_complete(struct lines *l)
@@ -37,6 +64,7 @@ static void lines_complete(struct lines *l)
         l->words.lines_kept = 0;
     if (error_line_add(&l->words, words))
         l->last_ms = now;
+    lines_keep(l, l->line, now);
     if (l->size > 0 && l->is_logged)
         log_queue_add(l->line);
     l->size = 0;
@@ -106,7 +134,7 @@ void lines_drain(struct lines *l)
 
 void lines_describe_end(const struct lines *l, int status, char *ret, size_t size)
 {
-    const int64_t age_ms = clock_now_ms(CLOCK_MONOTONIC) - l->last_ms;
+    const int64_t now_ms = clock_now_ms(CLOCK_MONOTONIC), age_ms = now_ms - l->last_ms;
     const bool is_recent = age_ms <= RECENT_MS;
     char age[64] = "";
 
@@ -115,11 +143,14 @@ void lines_describe_end(const struct lines *l, int status, char *ret, size_t siz
         const bool is_quoted = *l->last && is_recent && WTERMSIG(status) != SIGKILL;
         snprintf(ret, size, "by signal %d (%s)%s%s", WTERMSIG(status), strsignal(WTERMSIG(status)),
                  is_quoted ? ": " : "", is_quoted ? l->last : "");
+        program_output_append_cause(ret, size, is_quoted ? find_unsaid_cause(l, now_ms) : NULL);
         return;
     }
     if (*l->last && !is_recent)
         snprintf(age, sizeof(age),
-                 "its last output was %lld s earlier: ", (long long)age_ms / 1000);
+                 PROGRAM_OUTPUT_IS_OLD "%lld s earlier: ", (long long)age_ms / 1000);
     snprintf(ret, size, "with exit code %d%s%s%s", WEXITSTATUS(status), *l->last ? ": " : "", age,
              l->last);
+    if (*l->last && is_recent && WEXITSTATUS(status) != 0)
+        program_output_append_cause(ret, size, find_unsaid_cause(l, now_ms));
 }

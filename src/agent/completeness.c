@@ -201,7 +201,7 @@ void completeness_ask_agent(const struct agent_options *options, const struct ag
         completeness_fini(c);
         return;
     }
-    char *explained = *reason ? text_format("%s: %s", c->flaw, reason) : NULL;
+    char *explained = *reason ? text_format("%s%s", c->flaw, reason) : NULL;
     if (explained) {
         free(c->flaw);
         c->flaw = explained;

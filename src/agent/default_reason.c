@@ -41,18 +41,22 @@ void default_reason_explain(const struct operation *o, int exit_code, char ret[O
 
 #define LOGGED_ERROR " ERROR: "
 
-void default_reason_from_log(const struct operation *o, const char *output,
+bool default_reason_from_log(const struct operation *o, const char *output,
                              char reason[OUTPUT_LINE_SIZE])
 {
     const char *address = parameters_find(&o->parameters, "ip"), *found = NULL;
     const size_t length = strlen(reason), end = strlen("] failed");
     if (reason[0] != '[' || length < end || strcmp(reason + length - end, "] failed") != 0)
-        return;
+        return false;
     for (const char *at = output; (at = strstr(at, LOGGED_ERROR)); at += strlen(LOGGED_ERROR))
         found = at + strlen(LOGGED_ERROR);
-    if (found && address && strncmp(found, "Unable to find nic", strlen("Unable to find nic")) == 0)
+    if (found && address &&
+        strncmp(found, "Unable to find nic", strlen("Unable to find nic")) == 0) {
         snprintf(reason, OUTPUT_LINE_SIZE, "no interface of this machine has a network for %.100s",
                  address);
-    else if (found)
+        return false;
+    }
+    if (found)
         snprintf(reason, OUTPUT_LINE_SIZE, "%.*s", (int)MIN(strcspn(found, "\r\n"), 300u), found);
+    return found;
 }

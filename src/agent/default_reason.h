@@ -10,8 +10,8 @@
 void default_reason_explain(const struct operation *o, int exit_code, char ret[OUTPUT_LINE_SIZE]);
 
 /* Replaces a reason that only names a function of the agent, such as "[findif] failed", with the
- * agent's last logged error. */
-void default_reason_from_log(const struct operation *o, const char *output,
+ * agent's last logged error. Returns whether it has copied that from the output. */
+bool default_reason_from_log(const struct operation *o, const char *output,
                              char reason[OUTPUT_LINE_SIZE]);
 
 #endif

@@ -19,6 +19,7 @@
 #include "base/fd_limit.h"
 #include "base/macro.h"
 #include "base/paths.h"
+#include "base/program_output.h"
 #include "base/quote.h"
 #include "base/safe_path.h"
 #include "base/text.h"
@@ -278,8 +279,11 @@ int agent_try(const struct agent_options *options, const struct agent_question *
     if (read_agent_answer(errors, &output) < 0 || buffer_append(&output, "", 1) < 0)
         return exit_code;
     parameters_hide(&c.definition.parameters, (char *)output.data);
-    output_explain((char *)output.data, q->resource_name, operation, false, line);
-    snprintf(reason, AGENT_REASON_SIZE, "%.*s", AGENT_REASON_SIZE - 1, line);
+    const bool is_reason =
+        output_explain((char *)output.data, q->resource_name, operation, false, line);
+    const char *before = !*line ? "" : is_reason ? ": " : PROGRAM_OUTPUT_MARKER;
+    snprintf(reason, AGENT_REASON_SIZE, "%s%.*s", before,
+             AGENT_REASON_SIZE - (int)sizeof(PROGRAM_OUTPUT_MARKER), line);
     text_make_utf8(reason);
     return exit_code;
 }

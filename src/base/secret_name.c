@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/macro.h"
 
@@ -53,5 +54,15 @@ bool name_is_secret(const char *name)
             return true;
         last = at;
     }
+    return false;
+}
+
+bool name_is_command(const char *name)
+{
+    static const char *const names[] = {"CommandLine", "CheckCommand", "command_line",
+                                        "check_command"};
+    for (size_t i = 0; name && i < ARRAY_SIZE(names); i++)
+        if (strcasecmp(name, names[i]) == 0)
+            return true;
     return false;
 }

@@ -127,3 +127,9 @@ bool type_secrets_have(const struct map *secrets, const char *name)
 {
     return name_is_secret(name) || map_get(secrets, name);
 }
+
+bool type_property_is_command(const json_t *property)
+{
+    return name_is_command(json_text_field(property, "name")) ||
+           name_is_command(json_text_field(property, "parameter"));
+}

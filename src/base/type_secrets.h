@@ -15,6 +15,8 @@
  * if out of memory. The definition may be NULL. */
 struct map *type_secrets_read(const json_t *definition);
 bool type_secrets_have(const struct map *secrets, const char *name);
+/* Returns whether an item of a definition's "properties", which may be NULL, is a command line. */
+bool type_property_is_command(const json_t *property);
 
 /* The check of a definition reads its words as leniently as the marks are read. */
 bool type_word_resembles(const char *written, const char *word);

@@ -54,7 +54,7 @@ static const char *explain_masked_property(const struct object *o, const struct 
     const bool is_hidden = stored && !property_equal(stored, shown);
     const bool is_as_shown = is_hidden && property_equal(shown, p);
     /* Readers get a secret property empty, so any stars in it are the user's own. */
-    if (model_is_secret(o, p->name))
+    if (model_is_secret(o, p->name) || (is_as_shown && model_is_withheld(o, p->name)))
         return is_as_shown && is_whole_list(l)
                    ? "is empty, as readers get it, which would erase a secret; leave it out of the "
                      "list, or set it alone"

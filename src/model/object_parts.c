@@ -89,6 +89,21 @@ static void put_scope_part(struct part_writer *w, enum property_scope scope)
         put_shown_property(&t.items[i], w);
 }
 
+/* The line is not among the model's properties, so that it reaches no event, enumeration or
+ * registry key. A reader learns only that there is one. */
+static void put_last_output(const struct part_writer *w)
+{
+    const struct resource *r = w->resource;
+    const bool is_stopped = r->o.state == RESOURCE_OFFLINE || r->o.state == RESOURCE_FAILED;
+    const char *line = r->printed && !is_stopped ? r->printed : r->output;
+    if (!line)
+        return;
+    _cleanup_(property_table_fini) struct property_table t = {0};
+    w->out->failed |= property_set_text(&t, "LastOutput", w->shows_secrets ? line : "") < 0;
+    if (t.count > 0)
+        object_table_put_property(w->out, t.items);
+}
+
 static bool is_own_setting(const struct object *o, const struct property_schema *s,
                            const struct property *p)
 {
@@ -132,6 +147,8 @@ static void put_listed_part(struct part_writer *w, enum object_part part)
         property_visit_private(w->o, put_shown_property, w);
     else if (part == PART_SETTINGS && schema_common(w->o->type))
         put_settings_part(w);
+    if (part == PART_READ_ONLY && w->resource)
+        put_last_output(w);
     object_table_put_text(w->out, "");
 }
 

@@ -107,6 +107,8 @@ static int type_read_property(struct resource_type *t, const json_t *j)
         r = property_set_dword(&t->content, name, content->value);
     if (r == 0 && choices)
         r = property_set_text(&t->content, name, choices);
+    if (r == 0 && type_property_is_command(j))
+        r = property_set_text(&t->commands, name, "");
     return r;
 }
 
@@ -211,6 +213,7 @@ void resource_type_redefine(struct resource_type *t, struct resource_type *from)
     t->at_once = from->at_once;
     t->content = from->content;
     t->secret = from->secret;
+    t->commands = from->commands;
     t->class_ = from->class_;
     t->subclass = from->subclass;
     t->characteristics = from->characteristics;
@@ -225,6 +228,7 @@ void resource_type_redefine(struct resource_type *t, struct resource_type *from)
     from->at_once = old.at_once;
     from->content = old.content;
     from->secret = old.secret;
+    from->commands = old.commands;
 }
 
 static bool has_no_value(const struct property *p)

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/signals.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/report/text.h"
 #include "replay/files/corosync_conf.h"
 #include "replay/logs/evidence.h"
 #include "replay/outlook.h"
@@ -229,6 +230,7 @@ int main(int argc, char *argv[])
     crm_log_preinit("clusport-replay", 0, NULL); /* this prepares the XML functions of Pacemaker */
     if (o.wants_own_logs)
         return answer_with_own_logs() ? EXIT_SUCCESS : EXIT_FAILURE;
+    failure_keep_output();
     spooled_logs = o.wants_logs ? spool_create() : NULL;
     return replay_paths(&o, argv + optind) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -24,9 +24,10 @@ static bool is_yes_or_no(const char *text)
 /* Returns whether ClusPort or Pacemaker reads this private property as yes or no. */
 static bool is_cluster_switch(const char *name)
 {
-    static const char *const names[] = {"ShowPhysicalDisks",    "SingleNode",
-                                        "Pacemaker.is-managed", "Pacemaker.maintenance",
-                                        "Pacemaker.critical",   "Pacemaker.allow-migrate"};
+    static const char *const names[] = {
+        "ShowPhysicalDisks",      "PublishOutput",         "SingleNode",
+        "Pacemaker.is-managed",   "Pacemaker.maintenance", "Pacemaker.critical",
+        "Pacemaker.allow-migrate"};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (text_equal(name, names[i]))
             return true;

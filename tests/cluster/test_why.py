@@ -106,6 +106,46 @@ class Short(Causes):
         self.expect("web", "dependency", "db .*together")
         self.assertIn("db", self.clusport("node1", "why", "web"))
 
+    def test_output_is_for_administrators(self):
+        """Each fault is explained on every node, also where it did not happen."""
+        bind = "python3 -Sc 'from socket import create_server as s; s((\"\", 81)), s((\"\", 81))'"
+        faults = {
+            "port": (f"{bind}; echo Tr0ub4dor; exit 3", "false", "3 (address already in use)"),
+            "missing": ("/opt/Tr0ub4dor", "false", "127 (a program was not found)"),
+            "check": ("sleep 1000", "! rm /run/check || { echo Tr0ub4dor; exit 22; }", "22"),
+            "crash": ("until rm /run/crash; do sleep 1; done; echo Tr0ub4dor; exit 5", "", "5")}
+
+        def start(name, line, check):
+            self.own_group(f"{name}s", name, "Generic Application", f"CommandLine={line}",
+                           f"CheckCommand={check}", "IsAlivePollInterval=2000")
+            self.clusport("node1", "group", "online", f"{name}s")
+
+        def await_line(node, *command):
+            until(lambda: "Tr0ub4dor" in self.clusport(node, *command), f"{command} on {node}")
+
+        for name, (line, check, _) in faults.items():
+            start(name, line, check)
+        for name in "check", "crash":
+            self.wait(["node1"], "state=online", "group", f"{name}s")
+            self.settle()
+            self.inside(self.owner("node1", f"{name}s"), "touch", f"/run/{name}")
+            await_line("node1", "why", name)
+        for node in self.nodes:
+            for name, (_, _, code) in faults.items():
+                await_line(node, "why", name)
+                await_line(node, "status", name)
+                await_line(node, "resource", "show", name)
+                self.assertIn(f"exit code {code}", json.dumps(self.history(name, node)))
+            for command in ("status",), ("history",), ("watch", "--since", "0", "--timeout", "0"):
+                self.assertNotIn("Tr0ub4dor",
+                                 self.clusport(node, *command, "--format", "json", codes=(0, 124)))
+
+        self.clusport("node1", "cluster", "set", "PublishOutput=true")
+        self.addCleanup(self.clusport, "node1", "cluster", "unset", "PublishOutput")
+        start("told", "echo no password=x1y2z3; exit 1", "false")
+        until(lambda: "exit code 1: no password=***" in json.dumps(self.history("told", "node2")),
+              "the published line")
+
     def test_a_lost_node_beside_a_ban(self):
         self.place("lost", "node3", meta={"resource-stickiness": 1000})
         self.place("banned", "node2")

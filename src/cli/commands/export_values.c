@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/secret_name.h"
 #include "base/secret_value.h"
 #include "base/type_secrets.h"
 #include "cli/objects/parts.h"
@@ -90,8 +91,6 @@ static bool append_unless_masked(struct export_values *v, const char *owner,
         has_password &&
         (v->is_reader || (kind == EXPORTED_PRIVATE && has_string_with(p, secret_is_masked)));
     const size_t start = v->pairs.size;
-    if (is_secret && v->is_reader && is_empty_value(p)) /* a number is shown as 0 */
-        return false;
     append_assignment(&v->pairs, p);
     if (is_masked) {
         cli_note(v->cli, "left out of '%s': %s, which has stars in place of a password", owner,
@@ -126,7 +125,7 @@ struct exported_property {
      * set, and the default in the agent's description may not be the one that it uses. */
     bool is_declared;
     const json_t *usual; /* the default, or NULL */
-    bool is_secret, is_required, is_accepted;
+    bool is_secret, is_command, is_required, is_accepted;
 };
 
 static bool is_required_property(const json_t *entry)
@@ -157,12 +156,13 @@ static const struct exported_property *find_exported_property(struct exported_ty
         return p;
     const json_t *entry = find_type_property(t->definition, name);
     p = or_exit(malloc(sizeof(*p)));
-    *p = (struct exported_property){.is_declared = entry && has_property_of(t->declared, name),
-                                    .usual = json_object_get(entry, "default"),
-                                    .is_secret = type_secrets_have(t->secrets, name),
-                                    .is_required = is_required_property(entry),
-                                    .is_accepted =
-                                        entry || !json_object_get(t->definition, "properties")};
+    *p = (struct exported_property){
+        .is_declared = entry && has_property_of(t->declared, name),
+        .usual = json_object_get(entry, "default"),
+        .is_secret = type_secrets_have(t->secrets, name),
+        .is_command = name_is_command(name) || type_property_is_command(entry),
+        .is_required = is_required_property(entry),
+        .is_accepted = entry || !json_object_get(t->definition, "properties")};
     return or_exit(map_put(t->properties, name, p) == 0 ? p : NULL);
 }
 
@@ -242,10 +242,15 @@ bool export_private_values(struct export_values *v, const char *owner, const cha
     struct exported_type *t = find_exported_type(v, type);
     size_t required_count = 0;
     bool is_accepted = true;
+    _cleanup_free_ char *withheld = or_exit(strdup(""));
     buffer_clear(&v->pairs);
     export_report_settings(v->cli, owner, properties);
     for (struct listed_property p; next_listed_property(&properties, &p);) {
         const struct exported_property *known = find_exported_property(t, p.name);
+        if (v->is_reader && (known->is_secret || known->is_command) && is_empty_value(&p)) {
+            append_piece(&withheld, ", ", p.name);
+            continue;
+        }
         if (is_pacemaker_property(p.name) || is_private_default(known, &p) ||
             !check_settable(v->cli, owner, &p) ||
             !append_unless_masked(v, owner, &p,
@@ -254,5 +259,8 @@ bool export_private_values(struct export_values *v, const char *owner, const cha
         is_accepted &= known->is_accepted;
         required_count += known->is_required && *p.value;
     }
+    if (*withheld)
+        cli_note(v->cli, "left out of '%s', because only administrators can read them: %s", owner,
+                 withheld);
     return is_accepted && required_count == t->required_count;
 }

@@ -2,6 +2,7 @@
 #include "engine/pacemaker/local_watch.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +13,7 @@
 #include "base/macro.h"
 #include "base/map.h"
 #include "base/process_end.h"
+#include "base/program_output.h"
 #include "base/text.h"
 #include "engine/pacemaker/causes.h"
 #include "engine/transaction.h"
@@ -20,6 +22,7 @@
 /* Agents keep their pid files here unless their caller, in this case Pacemaker, names another
  * folder. */
 #define SCRATCH "/run/resource-agents"
+#define LOSS_SIZE 1024
 #define COMPARE_USEC 1000000u
 #define RESULT_USEC 3000000u /* a monitor's result reaches the leader within this time */
 #define FIRST_LOOK_MS 1000   /* a new watch finds within this time what was gone before it */
@@ -32,6 +35,7 @@ struct local_resource {
     bool is_lost;     /* the watch has a loss */
     bool may_be_kill; /* see struct watch_loss; false once the leader was told */
     char *loss;       /* that loss as the adapter has passed it on, or NULL */
+    char *output;     /* the program's line that belongs to it, or NULL */
     int64_t added_ms;
 };
 
@@ -54,6 +58,7 @@ static void local_resource_free(struct local_resource *r)
     free(r->id);
     free(r->obstacle);
     free(r->loss);
+    free(r->output);
     free(r);
 }
 
@@ -87,7 +92,9 @@ static int list_losses(const struct local_watch *w, struct property_table *losse
     int count = 0;
     for (struct map_entry *e = map_first(w->resources); e; e = map_next(w->resources, e)) {
         const struct local_resource *r = e->value;
-        if (r->loss && are_losses_shown(w, r) && property_set_text(losses, r->id, r->loss) < 0)
+        if (r->loss && are_losses_shown(w, r) &&
+            (property_set_text(losses, r->id, r->loss) < 0 ||
+             (r->output && model_add_loss_output(losses, r->id, r->output) < 0)))
             return -ENOMEM;
         count += r->loss != NULL;
     }
@@ -252,6 +259,28 @@ static void handle_recovery_report(struct local_resource *r, const json_t *repor
     r->obstacle = *obstacle ? strdup(obstacle) : NULL;
 }
 
+/* Takes a program's line out of the loss, which ends with the agent's reason in parentheses. */
+static void divide_loss(const struct model *m, const struct resource *resource,
+                        struct local_resource *r)
+{
+    static const char provider[] = "ocf:clusport:";
+    const char *agent = resource ? resource->resource_type->agent : "";
+    const bool may_quote = strncmp(agent, provider, strlen(provider)) == 0 &&
+                           program_output_is_quoted_by(agent + strlen(provider));
+    const char *line = r->loss && may_quote ? program_output_find(r->loss) : "";
+    char own[LOSS_SIZE];
+    free(r->output);
+    r->output = *line ? strndup(line, strlen(line) - 1) : NULL;
+    if (r->output)
+        text_make_utf8(r->output);
+    if (!*line || model_publishes_output(m))
+        return;
+    snprintf(own, sizeof(own), "%s", r->loss);
+    program_output_withhold(own, sizeof(own));
+    free(r->loss);
+    r->loss = text_format("%s)", own);
+}
+
 static void handle_loss_report(struct local_watch *w, struct local_resource *r,
                                const json_t *report)
 {
@@ -261,6 +290,7 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
     r->loss = strdup(json_text_field(report, "what"));
     /* The report can quote the agent. */
     const struct resource *resource = model_resource(w->options->model, r->id);
+    divide_loss(w->options->model, resource, r);
     if (resource)
         hide_secrets(&resource->o, r->loss);
     if (r->loss)

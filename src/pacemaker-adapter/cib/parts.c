@@ -22,6 +22,7 @@ static void take_newer_failure(struct cib_resource *whole, const struct cib_reso
     whole->failed_part = part->part;
     whole->failed_operation = part->failed_operation;
     whole->failed_reason = part->failed_reason;
+    whole->may_quote_program = part->may_quote_program;
     whole->failed_result = part->failed_result;
     whole->failed_status = part->failed_status;
     whole->failed_time = part->failed_time;

@@ -37,8 +37,8 @@ struct cib_transition_key {
 };
 
 struct cib_transition_key cib_record_parse_key(const char *key); /* accepts NULL */
-/* Sets failed_operation, failed_reason, failed_result and failed_status. The texts belong to the
- * record. The operation is NULL if the record names none. */
+/* Sets failed_operation, failed_reason, may_quote_program, failed_result and failed_status. The
+ * texts belong to the record. The operation is NULL if the record names none. */
 void cib_record_read_failure(const xmlNode *record, struct cib_resource *to);
 
 #endif

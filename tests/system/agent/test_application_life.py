@@ -53,8 +53,10 @@ class ApplicationLife(CommandTest):
             return ""
 
     def failure(self, name):
+        """Returns the reason, and after a bar the line for administrators."""
         self.await_state("failed", name)
-        return self.show(name)["detail"]
+        shown = self.show(name)
+        return f"{shown['detail']} | {shown.get('output', '')}"
 
     def main_process(self, name):
         until(lambda: (self.show(name)["watched"] or "").startswith("process"))
@@ -93,7 +95,9 @@ class ApplicationLife(CommandTest):
                     "CheckCommand=psql -h \"$PWD\" -c 'select * from notes'")
         self.done("resource", "depend", "database", "init")
         self.done("resource", "online", "database")
-        until(lambda: re.search("OnlinePending.*CheckCommand failed with exit code 1: .*notes", self.done("status", "database")))
+        until(lambda: re.search("OnlinePending.*CheckCommand failed with exit code 1.*\n"
+                                "database printed: .*notes",
+                                self.done("status", "database")))
         self.done("resource", "offline", "database", *WAIT)
         self.done("resource", "set", "database", "CheckCommand=psql -h \"$PWD\" -c 'select 1'")
         self.done("resource", "online", "database", *WAIT)
@@ -101,7 +105,8 @@ class ApplicationLife(CommandTest):
     def test_an_exit_ends_the_wait(self):
         self.create("web", "until [ -e asked ]; do sleep 0.05; done; echo no licence; exit 3",
                     "CheckCommand=setsid sleep 1001 & touch asked; sleep 1001")
-        self.assertIn("with exit code 3: no licence", self.refused(3, "resource", "online", "web", *WAIT))
+        self.assertIn("with exit code 3;", self.refused(3, "resource", "online", "web", *WAIT))
+        self.assertEqual(self.show("web")["output"], "no licence")
         self.assertEqual(processes("^sleep 1001"), [])
 
     def test_offline_ends_the_wait(self):
@@ -173,7 +178,7 @@ class ApplicationLife(CommandTest):
         self.create("web", "sleep 1003", "CheckCommand=echo no answer; exit 7", common=["PendingTimeout=5s"])
         self.done("group", "online", self.group)
         self.assertRegex(self.failure("job"), "the job did not finish in time; PendingTimeout is 5000 ms|5000 ms; .*waiting for the job")
-        self.assertIn("CheckCommand failed with exit code 7: no answer", self.failure("web"))
+        self.assertRegex(self.failure("web"), r"CheckCommand failed with exit code 7; .* \| no answer$")
         until(lambda: not processes("^sleep 1003"))
 
     # ---- signals ----
@@ -228,7 +233,8 @@ def bill():
                    "http { access_log off; server { listen 127.0.0.1:8001; return 200 well; } }\n")
         self.create("web", f"/usr/sbin/nginx -e stderr -c {self.folder}/nginx.conf; echo started")
         self.done("resource", "online", "web")
-        self.assertRegex(self.failure("web"), "left nginx running and ended.* with exit code 0: started; it has to stay in the foreground")
+        self.assertRegex(self.failure("web"),
+                         r"left nginx running and ended.* with exit code 0; it has to stay in the foreground.* \| started$")
         self.done("resource", "offline", "web", *WAIT)
         self.done("resource", "set", "web", "WaitForExit=1", "CheckCommand=curl -sSf 127.0.0.1:8001")
         self.done("resource", "online", "web", *WAIT)
@@ -283,10 +289,10 @@ def bill():
         self.create("missing", "echo libshop.so is missing; exit 127")
         self.create("usage", "echo usage: shop FILE")
         self.done("group", "online", self.group)
-        self.assertRegex(self.failure("exits"), r"with exit code 1: its last output was \d+ s earlier: listening")
+        self.assertRegex(self.failure("exits"), r"with exit code 1; .* \| its last output was \d+ s earlier: listening")
         self.assertNotIn("listening", self.failure("crashes"))
-        self.assertIn("with exit code 127: libshop.so is missing", self.failure("missing"))
-        self.assertIn("with exit code 0: usage: shop FILE;", self.failure("usage"))
+        self.assertRegex(self.failure("missing"), r"with exit code 127; .* \| libshop.so is missing$")
+        self.assertRegex(self.failure("usage"), r"with exit code 0; .* \| usage: shop FILE$")
 
     def test_wrong_values(self):
         self.create("app", "true")
@@ -331,7 +337,8 @@ class PrivateCluster(CliTest):
                     self.done("resource", "online", "job", *WAIT)
                     self.assertEqual(read(f"{service.folder}/home"), expected + "\n")
                 else:
-                    self.assertIn("cannot switch to user nobody", self.refused(3, "resource", "online", "job", *WAIT))
+                    self.assertIn("exit code 126", self.refused(3, "resource", "online", "job", *WAIT))
+                    self.assertIn("cannot switch to user nobody", self.done("status", "job"))
 
     def socket_of_program(self, service: Service) -> str:
         self.done("resource", "create", "job", "--group", "Cluster Group", "--type", "Generic Application",

@@ -40,21 +40,25 @@ class Reasons(CommandTest):
         until(lambda: wanted in self.history_text("--object", f"resource/{name}"))
         return self.done("status", name)
 
+    def failed_start(self, name: str) -> str:
+        """Returns the reason, and after a bar the line for administrators."""
+        reason = self.refused(3, "resource", "online", name, "--wait").splitlines()[0]
+        return f"{reason} | {self.show(name).get('output', '')}"
+
     def test_a_trace_is_no_reason(self):
         # On a busy machine Python itself would start too slowly to end "at once".
         trace = os.path.join(self.service.folder, "trace")
         with open(trace, "w", encoding="ascii") as file:
             subprocess.run([sys.executable, "-c", 'def f(): raise ValueError("no port")\nf()'], stderr=file, check=False)
         self.create("broken", "Generic Application", f"CommandLine=sh -c 'cat {trace} >&2; exit 1'")
-        self.assertIn("ended immediately with exit code 1: ValueError: no port;", self.refused(3, "resource", "online", "broken", "--wait"))
+        self.assertRegex(self.failed_start("broken"), r"ended immediately with exit code 1; .* \| ValueError: no port$")
         script = write_script(f"{self.service.folder}/script", "[ $1 != Online ] || { echo 'no port' >&2; exit 4; }")
         self.create("script", "Generic Script", f"ScriptFilepath={script}")
-        self.assertIn("Online gave exit code 4: no port;", self.refused(3, "resource", "online", "script", "--wait"))
+        self.assertRegex(self.failed_start("script"), r"Online gave exit code 4; .* \| no port$")
         # The service may be starting the old file, which is busy then.
         os.replace(write_script(script + ".new", "[ $1 != Online ] || { echo 'waiting for the database'; exec sleep 100; }"), script)
         self.done("resource", "set", "script", "--common", "PendingTimeout=1s")
-        self.assertIn("start did not finish within 1000 ms; last output: waiting for the database;",
-                      self.refused(3, "resource", "online", "script", "--wait"))
+        self.assertRegex(self.failed_start("script"), r"start did not finish within 1000 ms; .* \| waiting for the database$")
 
     def test_output_without_a_log_daemon(self):
         """Its language is that of its Environment."""
@@ -85,7 +89,8 @@ class Reasons(CommandTest):
         runs = os.path.join(self.service.folder, "runs")
         self.create("job", "Generic Application", f"CommandLine=sh -c 'echo >>{runs}; sleep 0.5; echo 5 lines'", "SuccessExitCodes=3, 0")
         self.done("resource", "online", "job", "--wait")
-        self.assertRegex(self.note("job", "done its work"), r"job +Online .* it has done its work and ended with exit code 0: 5 lines\n")
+        self.assertRegex(self.note("job", "done its work"),
+                         r"(?s)job printed: 5 lines\n.*job +Online .* it has done its work and ended with exit code 0\n")
         self.done("resource", "offline", "job", "--wait")
         self.assertNotIn("done its work", self.done("status", "job"))
         self.assertEqual(read(runs), "\n")
@@ -103,7 +108,7 @@ class Reasons(CommandTest):
                 ("c", "IP Address", ["Address=10.1.2.3"], "no network of this machine includes 10.1.2.3"),
                 ("d", "IP Address", ["Address=127.1.2.3", "Device=none0"], "no network interface none0")):
             self.create(name, kind, *properties)
-            self.assertIn(mistake, self.refused(3, "resource", "online", name, "--wait"))
+            self.assertIn(mistake, self.failed_start(name))
         self.create("address", "ocf:heartbeat:IPaddr2", "ip=127.1.2.3", "nic=lo", "cidr_netmask=32")
         folder = os.path.join(self.service.folder, "mounted")
         os.mkdir(folder)

@@ -106,10 +106,13 @@ class OneMachine(CommandTest):
             echo >>"$0.tries"; n=$(($(wc -l <"$0.tries")))
             echo "10:00:0$n [471$n] pid=471$n {error}" >&2; exit $((n == 5 ? 2 : 1))""")
         self.done("resource", "set", "my shop", "--common", "RestartThreshold=5", "RestartDelay=10")
+        self.do("cluster set PublishOutput=true")
+        self.addCleanup(self.do, "cluster unset PublishOutput")
         self.done("group", "online", self.group)
         until(lambda: "failed too often" in self.done("why", self.group))
         piped = self.done("why", self.group)
         self.assertEqual(len(re.findall(rf"(?m)^\d.* {error}$", piped)), 6, piped)
+        self.assertEqual(piped.count("my shop printed"), 6, piped)
         self.assertRegex(piped, rf"\nState of my shop: .*{error}.* online 'my shop'\n")
 
         lines = self.terminal_lines("why", self.group)
@@ -120,7 +123,8 @@ class OneMachine(CommandTest):
                          rf"STEP {times[0]} [^(]*code 1: 10:00:01 \[4711\] pid=4711 {error} [^(]* "
                          rf"{times[1]} \(the 2 steps above, 3 more times, last at {times[3]}\) "
                          rf"{times[4]} [^(]*code 2: 10:00:05 \[4715\] pid=4715 {error} [^(]* "
-                         rf"{times[5]} [^(]*Online gave\.\.\. \(as at {times[0]}\) State of ")
+                         rf"{times[5]} [^(]*Online gave\.\.\. \(as at {times[0]}\) "
+                         r"(my shop printed [^(]*){2}\(2 more lines\) [^(]* State of ")
 
     def test_events(self):
         since = self.revision()

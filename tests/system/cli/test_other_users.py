@@ -2,17 +2,21 @@
 # SPDX-License-Identifier: MIT
 """What the commands show to other users of the machine, with their default settings."""
 
+import contextlib
 import fcntl
+import json
 import os
 import pathlib
 import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 from typing import Any
 
-from commands import CliTest, run_shell
+from commands import CliTest, open_url, run_shell
+from files import write_script
 from gateway import Gateway
 from harness import CLUSPORT, LIMIT, main, need, skip, until
 from namespaces import enter_namespaces
@@ -22,6 +26,9 @@ ADMIN, READER, OTHER, NO_ACCOUNT, NOBODY = 61001, 61002, 61003, 61004, 65534
 ACCOUNTS = {"root": 0, "adam": ADMIN, "rita": READER, "sam": OTHER, "nobody": NOBODY}
 GROUPS = "clusport-admin:x:61010:adam\nclusport-read:x:61011:rita\nmonitoring:x:61012:sam\n"
 LISTEN = "--listen", "127.0.0.1:0"
+# The capability only lets the reader run a build in a private home.
+AS_READER = ("setpriv", f"--reuid={READER}", f"--regid={READER}", "--init-groups",
+             "--inh-caps=+dac_override", "--ambient-caps=+dac_override")
 
 
 class OtherUsers(CliTest):
@@ -165,6 +172,126 @@ class Serve(OtherUsers):
         self.assertEqual(self.answer(first)[0], 403)
 
 
+class Output(OtherUsers):
+    """No pattern recognizes the password Tr0ub4dor in these texts."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.addCleanup(self.do, "group offline web --wait")
+
+    def read(self, *arguments: str) -> str:
+        """Returns both outputs of a reader's command."""
+        return subprocess.run([*AS_READER, CLUSPORT, *arguments], text=True, check=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    def create(self, name: str, *values: str, kind: str = "Generic Application") -> None:
+        self.done("resource", "create", name, "--group", "web", "--type", kind, "RestartAction=0",
+                  *values)
+
+    def fail_to_start(self, name: str) -> str:
+        return self.refused(3, "resource", "online", name, "--wait")
+
+    def public_texts(self, name: str) -> list[str]:
+        """Returns all that readers get, and all that root's notifier and web server pass on."""
+        port = Gateway(self, *LISTEN, stderr=subprocess.DEVNULL).port
+        texts = [self.read("status"), self.read("why", name), self.read("resource", "show", name),
+                 self.read("why", name, "--format", "json"), self.read("export"),
+                 self.read("registry", "list", f"Resources\\{self.show(name)['id']}"),
+                 self.read("registry", "list", f"Resources\\{self.show(name)['id']}\\Parameters"),
+                 self.done("status", "--format", "json"), self.done("history", "--format", "json"),
+                 self.history_text("--format", "json")]
+        for path in "status", "incidents", "events?since=0&follow=0", "events?initial=1&follow=0":
+            with open_url(f"http://127.0.0.1:{port}/api/v1/{path}") as answer:
+                texts.append(answer.read().decode())
+        return texts
+
+    def check_line(self, name: str, public: str, line: str) -> None:
+        for text in self.public_texts(name):
+            self.assertNotIn("Tr0ub4dor", text)
+        self.assertIn(public, self.show(name)["detail"])
+        self.assertIn(public, self.read("why", name))
+        self.assertIn(line, self.show(name)["output"])
+        for verb in "status", "why":
+            self.assertRegex(self.done(verb, name), f"{name} printed.*{line}")
+            self.assertRegex(self.read(verb, name), f"dministrator sees .*`clusport {verb} ")
+
+    def test_a_port_in_use_is_found_in_earlier_lines(self) -> None:
+        port = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        self.create("app", f"CommandLine={sys.executable} -Sc 'import socket; socket.create_server("
+                    f"(\"127.0.0.1\", {port}))'; echo bye, shop/Tr0ub4dor; exit 3",
+                    "CheckCommand=false")
+        self.fail_to_start("app")
+        self.check_line("app", "exit code 3 (address already in use)", "bye, shop/Tr0ub4dor")
+
+    def test_a_missing_program_is_explained_after_a_restart(self) -> None:
+        self.create("app", "CommandLine=/opt/Tr0ub4dor/shopd", "CheckCommand=false")
+        self.fail_to_start("app")
+        self.check_line("app", "exit code 127 (a program was not found)", "/opt/Tr0ub4dor/shopd")
+        incident = str(self.json("why", "app")["incident"]["id"])
+        self.do("group offline web --wait", "resource delete app")
+        self.service.stop()
+        self.service.start()
+        self.assertIn("/opt/Tr0ub4dor/shopd", self.json("why", incident)["output"][0]["line"])
+        self.assertIsNone(json.loads(self.read("why", incident, "--format", "json"))["output"])
+
+    def test_a_mask_in_our_own_words_publishes_nothing(self) -> None:
+        self.create("app", "CommandLine=echo port Tr0ub4dor; exit 1", "CheckCommand=false",
+                    "Environment=A=code B=port")
+        self.fail_to_start("app")
+        self.check_line("app", "with exit *** 1", "port Tr0ub4dor")
+
+    def test_advice_stays_public(self) -> None:
+        self.create("app", "CommandLine=echo done, Tr0ub4dor", "CheckCommand=false")
+        self.fail_to_start("app")
+        self.check_line("app", "exit code 0; if it is a job, set WaitForExit=1", "done, Tr0ub4dor")
+
+    def test_a_check_that_is_not_ready_and_then_too_late(self) -> None:
+        self.create("app", "CommandLine=sleep 1000", "PendingTimeout=3000",
+                    "CheckCommand=echo Tr0ub4dor: Connection refused; exit 7")
+        self.fail_to_start("app")
+        self.check_line("app", "exit code 7 (connection refused)", "Tr0ub4dor: Connection refused")
+
+    def test_a_script_that_hangs(self) -> None:
+        script = write_script(f"{self.folder}/script",
+                              "[ $1 != Online ] || { echo as Tr0ub4dor; exec sleep 1000; }")
+        self.create("app", f"ScriptFilepath={script}", "PendingTimeout=3000", kind="Generic Script")
+        self.do("resource online app")
+        self.await_state("Failed", "app")
+        self.check_line("app", "did not finish within 3000 ms", "as Tr0ub4dor")
+
+    def test_a_wait_prints_the_line_only_on_a_terminal(self) -> None:
+        self.create("app", "CommandLine=echo Tr0ub4dor; exit 1", "CheckCommand=false")
+        logged = self.fail_to_start("app")
+        self.assertNotIn("Tr0ub4dor", logged)
+        self.assertIn("`clusport status app`", logged)
+        master, slave = os.openpty()
+        self.addCleanup(os.close, master)
+        self.spawn("resource", "online", "app", "--wait", stderr=slave)
+        os.close(slave)
+        shown = b""
+        with contextlib.suppress(OSError):  # the terminal has no program left
+            while piece := os.read(master, 65536):
+                shown += piece
+        self.assertIn(b"app printed: Tr0ub4dor", shown)
+
+    def test_published_output_is_masked(self) -> None:
+        self.refused(2, "cluster", "set", "PublishOutput=1")
+        self.do("cluster set PublishOutput=true")
+        self.create("app", "CommandLine=echo no password=Tr0ub4dor; exit 1", "CheckCommand=false")
+        self.fail_to_start("app")
+        self.check_line("app", "exit code 1: no password=***", "no password=Tr0ub4dor")
+
+    def test_command_lines(self) -> None:
+        self.create("app", "CommandLine=redis-server --requirepass Tr0ub4dor")
+        self.done("resource", "set", "app", "CheckCommand=redis-cli -a Tr0ub4dor ping")
+        self.create("plain", "command_line=mysql -pTr0ub4dor",
+                    kind="ocf:clusport:generic-application")
+        for name in "app", "plain":
+            self.assertEqual([text for text in self.public_texts(name) if "Tr0ub4dor" in text], [])
+            self.assertIn("Tr0ub4dor", self.done("resource", "show", name))
+        self.assertRegex(self.read("export"), "left out of 'app'.*CommandLine.*CheckCommand")
+
+
 class Files(OtherUsers):
     def export(self, path: pathlib.Path, *prefix: str) -> int:
         """Returns the file's mode afterwards."""
@@ -201,11 +328,9 @@ class Files(OtherUsers):
                     "StopSignal=INT", "Description=see https://a:Tr0ub4dor@wiki")
         self.do("group set web Description=password=Tr0ub4dor")
         before, path = self.done("export", "web"), self.folder / "web.sh"
-        # The capability only lets the reader run a build in a private home.
-        reader = ("setpriv", f"--reuid={READER}", f"--regid={READER}", "--init-groups",
-                  "--inh-caps=+dac_override", "--ambient-caps=+dac_override")
-        self.assertEqual(self.export(path, *reader), 0o644)
-        self.assertRegex(path.read_text(), r"\n# .*CommandLine=shop --password=\*\*\n")
+        self.assertEqual(self.export(path, *AS_READER), 0o644)
+        self.assertRegex(path.read_text(), r"\n# .*Description=password=\*\*\*\n")
+        self.assertNotIn("CommandLine", path.read_text())
         self.do("resource set app StopSignal=HUP")
         self.assertEqual((run_shell(path).returncode, self.done("export", "web")), (0, before))
         self.do("group delete web --recursive")

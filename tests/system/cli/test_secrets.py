@@ -41,6 +41,7 @@ class Checks(CliTest):
 
 class Embedded(CommandTest, Checks):
     def fail_with(self, name: str, words: str) -> None:
+        self.do("cluster set PublishOutput=true")
         path = write_script(f"{self.service.folder}/{name}", f"echo '{words}' >&2; exit 1")
         self.resource(name, APPLICATION, f"CommandLine={path}", "RestartAction=0")
         self.service.run("resource", "online", name)

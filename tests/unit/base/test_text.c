@@ -4,6 +4,7 @@
 #include "base/exit_note.h"
 #include "base/file_text.h"
 #include "base/macro.h"
+#include "base/program_output.h"
 #include "base/text.h"
 #include "support/test.h"
 
@@ -345,6 +346,47 @@ static void test_only_the_start_of_a_reason_says_how_a_program_ended(void **stat
     }
 }
 
+static void test_a_reason_loses_the_line_of_its_program(void **)
+{
+    static const struct {
+        const char *reason, *own, *line;
+    } cases[] = {
+        {"there is no user: x", "there is no user: x", ""},
+        {"ended with exit code 1: a; last output: b", "ended with exit code 1",
+         "a; last output: b"},
+        {"exit code 0; a job?; last output: exit code 2: b", "exit code 0; a job?",
+         "exit code 2: b"},
+        {"by signal 6 (Aborted): exit code 1: b", "by signal 6 (Aborted)", "exit code 1: b"},
+        {"not ready: CheckCommand did not finish within 9 ms: a",
+         "not ready: CheckCommand did not finish within 9 ms", "a"},
+        {"exit code 1: a: Permission Denied", "exit code 1 (permission denied)",
+         "a: Permission Denied"},
+        {"exit code 127: sh: a: not found", "exit code 127 (a program was not found)",
+         "sh: a: not found"},
+        /* Neither a success nor an old line has a cause. */
+        {"ended with exit code 0: timed out", "ended with exit code 0", "timed out"},
+        {"exit code 1: " PROGRAM_OUTPUT_IS_OLD "9 s earlier: timed out", "exit code 1",
+         PROGRAM_OUTPUT_IS_OLD "9 s earlier: timed out"},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char reason[200];
+        strcpy(reason, cases[i].reason);
+        assert_string_equal(program_output_find(reason), cases[i].line);
+        program_output_withhold(reason, sizeof(reason));
+        assert_string_equal(reason, cases[i].own);
+    }
+}
+
+static void test_the_newest_cause_of_20_lines_counts(void **)
+{
+    char output[200] = "out of memory\nconnection refused\n";
+    for (int i = 1; i < PROGRAM_OUTPUT_LINES; i++)
+        strcat(output, "x\n");
+    assert_string_equal(program_output_name_cause(output), "connection refused");
+    assert_null(program_output_name_cause(strcat(output, "x")));
+    assert_string_equal(program_output_name_cause("out of memory\ntimed out"), "timed out");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -364,6 +406,8 @@ int main(void)
         cmocka_unit_test(test_a_time_names_its_zone),
         cmocka_unit_test(test_a_file_is_decoded_by_its_mark),
         cmocka_unit_test(test_only_the_start_of_a_reason_says_how_a_program_ended),
+        cmocka_unit_test(test_a_reason_loses_the_line_of_its_program),
+        cmocka_unit_test(test_the_newest_cause_of_20_lines_counts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -24,7 +24,7 @@ bool history_take_row(const struct stored_object *row)
     struct kept_row *k = kept;
     if (row->type != MODEL_ROW_ARCHIVE)
         return false;
-    if (strstr(row->key, "index") || strstr(row->key, "brief"))
+    if (strstr(row->key, "index") || strstr(row->key, "brief") || strstr(row->key, "output"))
         return true;
     while (k < kept + kept_count && strcmp(k->key, row->key) != 0)
         k++;
