@@ -20,8 +20,9 @@ static struct transition *schedule_at_simulated_time(const xmlDoc *cib)
 {
     xmlDoc *copy = xmlCopyDoc((xmlDoc *)cib, 1);
     masks_correct_digests(NULL, xmlDocGetRootElement(copy), simulated_time);
-    struct transition *t = scheduler_run_blocking_with(
-        copy, (struct scheduler_options){.time = simulated_time, .limit_ms = SCHEDULER_LIMIT_MS});
+    const struct scheduler_options options = {
+        .time = simulated_time, .limit_ms = SCHEDULER_LIMIT_MS, .is_sanitized = true};
+    struct transition *t = scheduler_run_blocking_with(copy, options);
     xmlFreeDoc(copy);
     return t;
 }

@@ -65,6 +65,7 @@ static struct transition *on_replayed_schedule(void *player, xmlNode *cib,
     if (++p->run_count == RUNS_BEFORE_WORKERS)
         workers_start();
     masks_correct_digests(p->parameters, cib, options.time);
+    options.is_sanitized = true;
     /* Validation takes two thirds of a run, and the cluster has done it. Only a CIB of an older
      * major version needs its schema, to be upgraded. */
     const char *schema = cib_attribute(cib, "validate-with");

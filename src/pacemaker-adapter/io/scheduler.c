@@ -15,9 +15,10 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
+#define SCHEDULER_LIMIT_MS 30000
 #define CONTROLLER_LIMIT_MS 10000
 
-enum scheduler_file { FILE_INPUT, FILE_OUTPUT, FILE_GRAPH, FILE_SUMMARY, FILE_COUNT };
+enum scheduler_file { FILE_CIB, FILE_GRAPH, FILE_SUMMARY, FILE_COUNT };
 
 struct scheduler_job {
     scheduler_done *done; /* NULL if the job blocks, or is cancelled */
@@ -47,7 +48,7 @@ static bool create_scheduler_files(struct scheduler_job *job, const xmlDoc *cib)
         job->files[i] = memfd_create("scheduler", MFD_CLOEXEC);
         is_ready = is_ready && job->files[i] >= 0;
     }
-    is_ready = is_ready && pwrite(job->files[FILE_INPUT], text, (size_t)size, 0) == size;
+    is_ready = is_ready && pwrite(job->files[FILE_CIB], text, (size_t)size, 0) == size;
     xmlFree(text);
     return is_ready;
 }
@@ -79,16 +80,21 @@ static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler
     g_autofree char *date =
         local ? g_date_time_format(local, "--set-datetime=%Y-%m-%d %H:%M:%S %:z") : NULL;
     g_auto(GStrv) environment = make_scheduler_environment();
+    /* With --xml-file, crm_simulate overlooks the change of a private parameter, such as "user". So
+     * it gets the copy as its live CIB. */
+    g_autofree char *input = options.is_sanitized
+                                 ? g_strconcat("--xml-file=", paths[FILE_CIB], NULL)
+                                 : g_strdup("--live-check");
+    environment = g_environ_setenv(environment, "CIB_file", paths[FILE_CIB], TRUE);
     /* Without --save-output, crm_simulate works on a file in Pacemaker's directory, which stays
-     * there if it is killed. */
+     * there if it is killed. It has read its input before it writes. */
     const char *argv[] = {"crm_simulate",
                           "--run",
-                          "--xml-file",
-                          paths[FILE_INPUT],
                           "--save-output",
-                          paths[FILE_OUTPUT],
+                          paths[FILE_CIB],
                           "--save-graph",
                           paths[FILE_GRAPH],
+                          input,
                           options.explains ? "--output-as=xml" : "--quiet",
                           date,
                           NULL};
@@ -131,7 +137,7 @@ static void on_scheduler_exited(GPid pid, gint status, gpointer context)
                                           WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL};
     g_spawn_close_pid(pid);
     if (result.transition && !job->explains)
-        result.after = read_scheduler_file(job, FILE_OUTPUT, status);
+        result.after = read_scheduler_file(job, FILE_CIB, status);
     /* crm_simulate --simulate would copy the whole CIB for each action, which takes minutes for the
      * drain of a large node. */
     if (result.after)
@@ -159,8 +165,8 @@ struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options 
         return NULL;
     job->done = done;
     job->context = context;
-    if (options.limit_ms)
-        job->limit = g_timeout_add(options.limit_ms, on_scheduler_limit, job);
+    job->limit = g_timeout_add(options.limit_ms ? options.limit_ms : SCHEDULER_LIMIT_MS,
+                               on_scheduler_limit, job);
     g_child_watch_add(job->pid, on_scheduler_exited, job);
     return job;
 }

@@ -10,12 +10,12 @@
 /* Runs Pacemaker's scheduler, through crm_simulate, on a copy of the CIB. The copy has passwords,
  * so it exists only in memory. */
 
-/* With all fields zero, the scheduler returns the actions, uses the current time, and has no time
- * limit. */
+/* With all fields zero, the scheduler returns the actions, and uses the current time. */
 struct scheduler_options {
     time_t time;       /* time that the scheduler uses as the current time */
     unsigned limit_ms; /* after this time the result is unknown */
     bool explains;     /* return only the decisions, instead of the actions and `after` */
+    bool is_sanitized; /* the CIB is from a report, which may hide private parameters */
 };
 
 /* A field is NULL if it is unknown. Both are freed after the callback, which may keep one by
@@ -31,7 +31,7 @@ struct scheduler_job;
 typedef void scheduler_done(struct scheduler_result *result, void *context);
 
 /* Starts the scheduler, and calls done() later from the main loop. Returns NULL if it cannot start.
- * The job is valid until that call begins. */
+ * The job is valid until that call begins. Without `limit_ms`, the limit is 30 seconds. */
 struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options options,
                                     scheduler_done *done, void *context);
 /* Asks whether the DC's controller is idle, and calls done() as scheduler_run() does. The
@@ -53,7 +53,7 @@ bool scheduler_awaits_nodes(const struct cluster_state *s);
 bool scheduler_is_unsettled(const struct cluster_state *s);
 
 /* Returns the actions of the next transition, or NULL if they are unknown. It blocks, so it is not
- * for the main loop. */
+ * for the main loop. The caller limits its time. */
 struct transition *scheduler_run_blocking(const xmlDoc *cib);
 /* Works like scheduler_run_blocking(), with options. */
 struct transition *scheduler_run_blocking_with(const xmlDoc *cib, struct scheduler_options options);

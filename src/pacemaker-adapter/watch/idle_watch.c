@@ -8,7 +8,6 @@
 
 /* An agent's attributes, which may lead to more work, arrive a moment after its result. */
 #define IDLE_AFTER_MS 3000
-#define SCHEDULER_LIMIT_MS 120000
 
 struct idle_watch {
     const struct cluster_snapshot *snapshot;
@@ -113,12 +112,12 @@ static gboolean on_idle_check_due(gpointer watch)
         w->timer = 0;
         return G_SOURCE_REMOVE;
     }
-    const struct scheduler_options options = {.limit_ms = SCHEDULER_LIMIT_MS};
     xmlDoc *copy = cib_copy_document(w->snapshot->tree);
     w->timer = 0;
     w->is_answer_current = true;
     w->version = cib_version_of(w->snapshot->tree);
-    w->job = copy ? scheduler_run(copy, options, on_idle_check_done, w) : NULL;
+    w->job =
+        copy ? scheduler_run(copy, (struct scheduler_options){0}, on_idle_check_done, w) : NULL;
     xmlFreeDoc(copy);
     if (!w->job)
         on_idle_check_done(&(struct scheduler_result){0}, w);

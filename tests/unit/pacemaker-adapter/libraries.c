@@ -3,9 +3,11 @@
 
 #include <fcntl.h>
 #include <glib-unix.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -120,14 +122,31 @@ static gboolean announce_exit(gpointer child)
     return G_SOURCE_REMOVE;
 }
 
+static struct child *hung; /* a program that has stopped itself, or NULL */
+
 /* Waits for the program at once, so that its effects always have the same place in the results. */
 guint g_child_watch_add(GPid pid, GChildWatchFunc function, gpointer data)
 {
     struct child *c = g_new(struct child, 1);
     *c = (struct child){.pid = pid, .function = function, .data = data};
-    if (waitpid(pid, &c->status, 0) < 0)
+    if (waitpid(pid, &c->status, WUNTRACED) < 0)
         abort();
-    return g_idle_add(announce_exit, c);
+    if (!WIFSTOPPED(c->status))
+        return g_idle_add(announce_exit, c);
+    PRE(!hung);
+    hung = c;
+    return G_MAXUINT;
+}
+
+int kill(pid_t pid, int number)
+{
+    const int r = (int)syscall(SYS_kill, pid, number);
+    if (hung && hung->pid == pid) {
+        if (number != SIGKILL || waitpid(pid, &hung->status, 0) < 0)
+            abort();
+        g_idle_add(announce_exit, g_steal_pointer(&hung));
+    }
+    return r;
 }
 
 /* Replaces the standard output by a full pipe, as if the service did not read; or restores it. */
