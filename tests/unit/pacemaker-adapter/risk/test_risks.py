@@ -647,7 +647,10 @@ class Risks(unittest.TestCase):
                 (pair(paf, 1000), "moves"), (pair(paf, -1000), "stays-down"),
                 (pair(paf, -1000) + "constraints(location(l all node2 score=2000 role=Promoted))", "old-data"),
                 (pair(paf, 1000) + f"db@2(probe=7 agent=ocf:{paf})", "old-data"),
-                (pair(mysql, 1) + "transient(2 readable=1)", "unchecked"),
+                (pair(mysql, 1) + "transient(1 master-db=2) transient(2 readable=1)", "unchecked"),
+                (pair(mysql, 1) + "transient(1 master-db=3601) transient(2 readable=1)", "moves"),
+                (pair(mysql, 1) + "transient(1 master-db=3601) transient(2 readable=0)",
+                 "old-data"),
                 (pair(mysql, 1, level=10) + "transient(2 readable=0)", "old-data"),
                 (pair(mysql, 1, "reader_attribute=ok", 10) + "transient(2 ok=1)", "moves"),
                 (hana + "options(hana_prd_site_srHook_B=SOK hana_prd_site_srHook_C=SFAIL)", "moves"),
@@ -673,9 +676,11 @@ class Risks(unittest.TestCase):
         self.assertEqual([each["node"] for each in answer["warnings"] if each["kind"] == "replication"], ["node2"])
 
     def test_a_doubtful_sign_of_broken_replication_is_a_warning(self):
-        mysql = pair("heartbeat:mysql", 1)
+        mysql = pair("heartbeat:mysql", 1) + "transient(1 master-db=2) "
+        # Without a monitor, the primary of an old agent keeps the score of its promotion.
+        unwatched = mysql.replace("9s role=Promoted", "9s") + "transient(1 master-db=3601) "
         pgsql = pair("heartbeat:pgsql", 100) + 'permanent(2 db-data-status="STREAMING|SYNC") '
-        for sketch in (mysql + "transient(2 readable=0)",
+        for sketch in (mysql + "transient(2 readable=0)", unwatched + "transient(2 readable=0)",
                        pgsql + "transient(2 db-receiver-status=ERROR)"):
             with self.subTest(sketch):
                 answer = assess(sketch)
