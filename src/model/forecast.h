@@ -26,6 +26,8 @@ int forecast_read_memory(const struct model *m, json_t **ret);
 /* Returns 1 if the group's standby on that node was behind when a primary last ran, otherwise 0 or
  * -ENOMEM. The adapter's risk/old_data.h keeps that until the report after its promotion. */
 int forecast_was_behind(const struct model *m, const struct group *g, const struct node *n);
+/* Returns 1 if that holds for any standby, otherwise 0 or -ENOMEM. */
+int forecast_was_any_behind(const struct model *m);
 
 /* Returns the answer of ClusportGetForecast(), or NULL if out of memory. `leader` is the name of
  * the leading node, or NULL if that is unknown. `doubt` says why the stored forecast may be

@@ -73,6 +73,7 @@ if has_adapter
     'preview/actions.c',
     'preview/placement.c',
     'preview/rehearsal.c',
+    'preview/replicas.c',
     'preview/unprobed.c',
     'properties/properties.c',
     'properties/stored_text.c',

@@ -4,9 +4,9 @@
 
 #include "service/request.h"
 
-/* Refuses requests whose preview replaces a running primary, or its successor in a switchover, by a
- * replica with old data. A request without a preview proceeds. Pacemaker's own failovers and
- * shutdowns never come here. */
+/* Refuses requests whose preview lets a replica with old data be promoted: in the place of a
+ * running primary or of its successor in a switchover, or by a start without the last primary. A
+ * request without a preview proceeds. Pacemaker's own failovers and shutdowns never come here. */
 
 typedef void replica_guard_passed(struct request *r, struct model_command *command);
 

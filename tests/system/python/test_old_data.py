@@ -15,6 +15,9 @@ PROMOTION = {"action": "promote", "resource": "db2", "group": "pair", "from": No
              "unasked": True, "old_data": "it lags"}
 REFUSAL = ("'db2' would be promoted with old data (it lags); wait until it has caught up, or "
            "repeat the request with --accept-data-loss")
+DEMOTION = {"action": "demote", "resource": "db1", "group": "pair", "from": "node1", "to": None,
+            "unasked": False, "old_successor": {"resource": "db2", "old_data": "it lags"}}
+START = {**PROMOTION, "action": "start", "last_primary": "node1"}
 RELOCATIONS = "node drain node1", "node evict node1", "group move web", "group move web node2"
 REPAIRS = "resource cleanup app", "group online idle", "cluster maintenance off"
 
@@ -30,12 +33,12 @@ class OldData(PacemakerTest):
         self.actions = [PROMOTION]
         self.cluster = self.enterContext(clusport.Cluster())
 
-    def expect(self, is_sent: bool, *lines: str) -> str:
+    def expect(self, is_sent: bool, *lines: str, refusal: str = REFUSAL) -> str:
         """Checks whether each command reaches Pacemaker. Returns the errors of the last one."""
         for line in lines:
             self.requests.clear()
             code, _, errors = outcome(*line.split())
-            self.assertEqual((code, bool(self.requests), REFUSAL in errors),
+            self.assertEqual((code, bool(self.requests), refusal in errors),
                              (int(not is_sent), is_sent, not is_sent), f"{line}: {errors}")
             self.assertNotIn("--safe", errors)
         return errors
@@ -48,6 +51,32 @@ class OldData(PacemakerTest):
         self.assertIn("warning: 'db2' may lack the latest writes: it lags", errors)
         self.expect(True, "node drain node1 --safe --accept-data-loss")
         self.assertIn("OLD DATA", self.do("node drain node1 --dry-run"))
+
+    def test_replica_that_could_follow_holds_up_a_demotion(self) -> None:
+        self.actions = [DEMOTION]
+        self.expect(False, *RELOCATIONS, refusal="'db2' could be promoted with old data (it lags)")
+        errors = self.expect(True, "node drain node1 --safe --accept-data-loss")
+        self.assertIn("warning: 'db2' may lack the latest writes: it lags", errors)
+        self.assertRegex(self.do("node drain node1 --dry-run"), "demote .* OLD DATA")
+        self.assertIn("while 'db2' has old data",
+                      self.refused(1, "node", "drain", "node1", "--dry-run", "--safe"))
+
+    def test_recorded_lag_holds_up_a_start_without_the_last_primary(self) -> None:
+        self.report(resources=[resource("db1", "pair", "Failed", promotable=True)])
+        until(lambda: self.cluster.resources["db1"].state == "Failed")
+        self.actions = [START]
+        self.expect(True, *REPAIRS)
+        self.actions = []
+        self.forecast(memory={"replicas": {"db": {"primary": "node1", "behind": {"node2": True}}}})
+        self.actions = [START]
+        refusal = "on node1 first, or repeat the request with --accept-data-loss"
+        self.assertIn("first run 'clusport group offline pair'",
+                      self.expect(False, *REPAIRS, refusal=refusal))
+        self.assertNotIn("offline", self.expect(False, "group online idle", refusal=refusal))
+        self.expect(True, "group offline web", *(line + " --accept-data-loss" for line in REPAIRS))
+        for action in {**START, "unasked": False}, PROMOTION:  # Pacemaker fails over
+            self.actions = [action]
+            self.expect(True, *REPAIRS, *RELOCATIONS)
 
     def test_stops_and_failures_are_not_held_up(self) -> None:
         self.expect(True, "group offline web", "resource fail db1")
