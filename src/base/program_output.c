@@ -9,12 +9,6 @@
 #define LONGEST_LINE 1024
 #define NOT_FOUND "a program was not found"
 
-bool program_output_is_quoted_by(const char *agent)
-{
-    return agent &&
-           (strcmp(agent, "generic-application") == 0 || strcmp(agent, "generic-script") == 0);
-}
-
 /* Returns the length of our own words. The first separator counts, because the program can print
  * any other. */
 static size_t split_reason(const char *reason, const char **ret_line)

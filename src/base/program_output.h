@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 
 /* A program's output is for administrators, because no pattern finds every password in it. Others
  * get our own words, and a usual cause from a fixed list.
@@ -20,7 +21,11 @@
 #define PROGRAM_OUTPUT_IS_OLD "its last output was "
 
 /* Returns whether an agent of the provider "clusport" has such reasons. Accepts NULL. */
-bool program_output_is_quoted_by(const char *agent);
+static inline bool program_output_is_quoted_by(const char *agent)
+{
+    return agent &&
+           (strcmp(agent, "generic-application") == 0 || strcmp(agent, "generic-script") == 0);
+}
 
 /* Returns the program's line in such a reason, or "". The reason must not be masked yet, because a
  * mask can replace our own words too. */
