@@ -39,8 +39,7 @@ GROUP_CODE = 0x2000000
 TYPE_PRIVATE_FORMATS = 0x2000091
 ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005}
 
-STATUS_BEING_CHECKED = 1 << 60
-STATUS_RESTARTS = 1 << 62
+GOAL_ONLINE, GOAL_OFFLINE, GOAL_STATE = 1, 2, 3
 
 FORMAT_COLUMNS = 4
 
@@ -70,7 +69,21 @@ class Query(ctypes.Structure):
 
 class Objects(ctypes.Structure):
     _fields_ = [("size", DWORD), ("quorate", c_int), ("revision", c_uint64), ("count", DWORD), ("counts", DWORD * 15),
-                ("parts", c_void_p), ("texts", c_void_p), ("texts_size", c_size_t)]
+                ("parts", c_void_p), ("texts", c_void_p), ("texts_size", c_size_t),
+                ("stale", ctypes.c_char * 32)]
+
+
+class Progress(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("status", DWORD), ("context", c_void_p), ("milliseconds", DWORD),
+                ("port", c_void_p)]
+
+
+OnProgress = ctypes.CFUNCTYPE(c_int, POINTER(Progress))
+
+
+class Wait(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("type", DWORD), ("name", c_char_p), ("goal", DWORD),
+                ("state", c_char_p), ("on_progress", OnProgress), ("context", c_void_p)]
 
 
 class Options(ctypes.Structure):
@@ -101,6 +114,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportGetFd": (DWORD, c_void_p, POINTER(c_int)),
     "ClusportGetEvents": (DWORD, c_void_p, DWORD, DWORD, POINTER(POINTER(Events))),
     "ClusportReadObjects": (DWORD, c_void_p, POINTER(Query), POINTER(POINTER(Objects))),
+    "ClusportWait": (DWORD, c_void_p, POINTER(Wait), DWORD),
     "ClusportGetRevision": (DWORD, c_void_p, POINTER(c_uint64)),
     "ClusportGetPosition": (DWORD, c_size_t, POINTER(Position)),
     "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),

@@ -40,6 +40,8 @@ class Status:
     nodes: tuple[Info, ...]
     groups: tuple[Info, ...]
     resources: tuple[Info, ...]
+    #: why the states may be only the last known ones, as in the event "port.stale", or ""
+    stale_reason = ""
 
     @cached_property
     def problems(self) -> tuple[Problem, ...]:
@@ -120,7 +122,8 @@ class Cluster:
         cluster, nodes, groups, resources = (tuple(islice(found, count)) for count in answer.counts.values())
         status = Status(cluster=cluster[0].name if cluster else "", revision=answer.revision, quorate=answer.quorate,
                         nodes=nodes, groups=groups, resources=resources)
-        vars(status)["_options"] = self._options  # as a field it would change astuple() and ==
+        # As fields these would change astuple() and ==.
+        vars(status).update(_options=self._options, stale_reason=answer.stale)
         return status
 
     def check(self, timeout: float = 10) -> Forecast:

@@ -14,10 +14,10 @@ from ._selection import WRONG_SELECTION
 from ._values import Value
 from ._words import State
 
-_TYPES = {"cluster": 1, "group": 2, "resource": 3, "node": 7}  # CLUSTER_OBJECT_TYPE
+TYPES = {"cluster": 1, "group": 2, "resource": 3, "node": 7}  # CLUSTER_OBJECT_TYPE
 
 # These are values of CLUSPORT_PART. A part that is a list ends with an empty text.
-NAME, ID, REAL_TYPE, STATUS_INFORMATION = 1, 2, 8, 10
+NAME, ID, REAL_TYPE, TO_ONLINE = 1, 2, 8, 14
 COMMON, PRIVATE = 35, 37
 INFO = (1, 2, 3, 4, 5, 6, 7)  # in the order of Info's fields
 
@@ -35,7 +35,9 @@ class Info:
     group: str  #: the name of a resource's group
     type: str  #: a resource's type
     detail: str  #: a sentence on the cause of the state and on what happens next, or ""
-    stale: bool = False  #: this node has no quorum, and the state is the last known one
+    stale: bool = False  #: the state may be only the last known one
+    #: why, as in the event "port.stale". It is no field, so tuples and comparisons lack it
+    stale_reason = ""
 
 
 @dataclass(frozen=True)
@@ -56,15 +58,18 @@ class Answer(NamedTuple):
     counts: dict[str, int]
     revision: int
     quorate: bool
+    stale: str  # the reason
 
     def infos(self) -> list[Info]:
         """Converts the parts INFO. A frozen class's constructor would cost more than all the rest."""
-        found, stale = [], not self.quorate
+        found, stale = [], bool(self.stale)
         for name, id, state, owner, group, type, detail in zip(*[iter(self.texts)] * len(INFO)):
             info: Any = _Unfrozen()
             info.name, info.id, info.state = name, id, state
             info.owner, info.group, info.type = owner, group, type
             info.detail, info.stale = detail, stale
+            if stale:
+                info.stale_reason = self.stale
             info.__class__ = Info
             found.append(info)
         return found
@@ -72,14 +77,18 @@ class Answer(NamedTuple):
     def selected(self) -> list[Selected]:
         """Converts the parts INFO and PRIVATE."""
         texts: Iterator[Any] = iter(self.texts)
-        return [Selected(*parts, stale=not self.quorate, properties=_values.read_listed_properties(texts))  # type: ignore[misc]
-                for parts in zip(*[texts] * len(INFO))]
+        found = [Selected(*parts, stale=bool(self.stale),  # type: ignore[misc]
+                          properties=_values.read_listed_properties(texts))
+                 for parts in zip(*[texts] * len(INFO))]
+        for each in found if self.stale else ():
+            vars(each)["stale_reason"] = self.stale
+        return found
 
 
 def read(cluster: int, kinds: Sequence[str], parts: Sequence[int], name: Optional[str] = None,
          selection: Any = None) -> Answer:
     """Returns the objects at one revision: the cluster, nodes, groups, and then resources."""
-    query = _api.Query(sizeof(_api.Query), sum(1 << _TYPES[kind] for kind in kinds),
+    query = _api.Query(sizeof(_api.Query), sum(1 << TYPES[kind] for kind in kinds),
                        None if name is None else _values.check_string(name).encode(), selection,
                        (_api.DWORD * len(parts))(*parts), len(parts))
     pointer = POINTER(_api.Objects)()
@@ -91,7 +100,7 @@ def read(cluster: int, kinds: Sequence[str], parts: Sequence[int], name: Optiona
         found = pointer.contents
         texts = string_at(found.texts, found.texts_size).decode().split("\0")
         texts.pop()
-        return Answer(texts, {kind: found.counts[_TYPES[kind]] for kind in kinds}, found.revision,
-                      bool(found.quorate))
+        return Answer(texts, {kind: found.counts[TYPES[kind]] for kind in kinds}, found.revision,
+                      bool(found.quorate), found.stale.decode())
     finally:
         lib.LocalFree(pointer)

@@ -23,6 +23,8 @@ enum object_part {
     PART_LAST_CHECK,
     PART_EXPRESSION,
     PART_GROUP_ID, /* of a resource; only the library asks for it */
+    PART_TO_ONLINE,
+    PART_TO_OFFLINE,
     PART_STRING_END,
     PART_FIRST_LIST = 32,
     PART_RESOURCES = PART_FIRST_LIST,
@@ -41,6 +43,7 @@ struct object_query {
     const char *name;     /* name or id of the only object, or ""; or the path of a key */
     const uint8_t *parts; /* enum object_part */
     size_t part_count;
+    uint32_t leader; /* only in the service: the id of the node that leads others, or 0 */
 };
 
 /* Returns whether the types and parts exist. There must be a part, and none may come twice.

@@ -11,7 +11,7 @@ status, lost = json.load(sys.stdin), sys.argv[1]
 states = [each["state"] for each in status["nodes"] if each["name"] == lost]
 states += [each["state"] for each in status["groups"] if each["owner"] == lost]
 is_unfenced = any("fencing" in each for each in status["problems"] if each["name"] == lost)
-if status["stale"]:
+if status["stale"] and status.get("stale_reason") != "checking":
     print("stale")
 elif is_unfenced or {"Up", "Paused", "Online"} & set(states):
     print("present")

@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: MIT */
 #include "lib/read_objects.h"
 
+#include <stdio.h>
+
 #include "base/error.h"
 #include "base/text.h"
 #include "lib/api.h"
 #include "lib/given_selection.h"
 
-#define MAX_PARTS 32
 #define MAX_READS 5 /* attempts to get all pages of an answer at one revision */
 
-_Static_assert(ClusportPartExpression + 1 == PART_GROUP_ID &&
+_Static_assert(ClusportPartToOffline + 1 == PART_STRING_END &&
                    ClusportPartValue + 1 == PART_LIST_END,
                "the parts have the numbers of the API");
 
 struct objects_answer {
     uint64_t revision;
-    bool has_quorum;
+    char stale[sizeof((CLUSPORT_OBJECTS){}.szStale)];
     uint32_t counts[OBJECT_QUORUM + 1]; /* by type */
     struct buffer texts;                /* begins with room for a CLUSPORT_OBJECTS */
 };
@@ -39,30 +40,42 @@ static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct object
                : ERR_SUCCESS;
 }
 
+static uint32_t ask_for_page_of_objects(struct api_object *cluster, struct private_ReadObjectsEx *a,
+                                        struct rpc_arena *arena, uint64_t *ret_generation)
+{
+    const uint32_t error =
+        session_call(cluster->session, &(struct session_call){.interface = &rpc_private,
+                                                              .op = &private_op_ReadObjectsEx,
+                                                              .args = a,
+                                                              .arena = arena,
+                                                              .ret_generation = ret_generation});
+    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE
+               ? read_page_of_1_8(cluster, a, arena, ret_generation)
+               : error;
+}
+
 /* Returns ERROR_CAN_NOT_COMPLETE if the cluster or the connection changes between two pages. */
-static uint32_t read_pages_of_objects(struct session *s, struct private_ReadObjects asked,
+static uint32_t read_pages_of_objects(struct api_object *cluster,
+                                      struct private_ReadObjectsEx asked,
                                       struct objects_answer *ret)
 {
     buffer_clear(&ret->texts);
-    *ret = (struct objects_answer){.has_quorum = true, .texts = ret->texts};
+    *ret = (struct objects_answer){.texts = ret->texts};
     if (buffer_append_zero(&ret->texts, sizeof(CLUSPORT_OBJECTS)) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     for (uint64_t previous = 0, generation = 0;; previous = generation) {
         _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-        struct private_ReadObjects a = asked;
+        struct private_ReadObjectsEx a = asked;
         uint32_t count = 0;
-        uint32_t error = session_call(s, &(struct session_call){.interface = &rpc_private,
-                                                                .op = &private_op_ReadObjects,
-                                                                .args = &a,
-                                                                .arena = &arena,
-                                                                .ret_generation = &generation});
+        uint32_t error = ask_for_page_of_objects(cluster, &a, &arena, &generation);
         if (error == 0 && asked.skipped > 0 &&
             (generation != previous || (uint64_t)a.revision != ret->revision))
             return ERR_CAN_NOT_COMPLETE;
         if (error == 0)
             error = add_page_of_objects(&a.table, ret, &count);
         ret->revision = (uint64_t)a.revision;
-        ret->has_quorum &= a.quorate != 0;
+        if (error == 0 && a.stale && *a.stale)
+            snprintf(ret->stale, sizeof(ret->stale), "%s", a.stale);
         if (error != 0 || !a.has_more)
             return error;
         if (count == 0 || count > RPC_MAX_ENTRIES - asked.skipped)
@@ -77,14 +90,19 @@ static uint32_t read_queried_objects(struct api_object *cluster, const struct ob
     _cleanup_(buffer_fini) struct buffer wire = {0};
     if (selection_encode(selection, &wire) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    const struct private_ReadObjects asked = {
+    const struct private_ReadObjectsEx asked = {
         .types = q->types,
         .name = (char *)q->name,
         .selection = {.data = wire.data, .size = (uint32_t)wire.size},
         .parts = {.data = (void *)q->parts, .size = (uint32_t)q->part_count}};
     uint32_t error = ERR_CAN_NOT_COMPLETE;
     for (unsigned i = 0; i < MAX_READS && error == ERR_CAN_NOT_COMPLETE; i++)
-        error = read_pages_of_objects(cluster->session, asked, ret);
+        error = read_pages_of_objects(cluster, asked, ret);
+    if (error == 0 && strcmp(ret->stale, "behind") == 0) {
+        _cleanup_(rpc_arena_fini) struct rpc_arena arena = {};
+        if (object_ask(cluster, &private_op_FeedState, &(struct private_FeedState){}, &arena) == 0)
+            error = read_pages_of_objects(cluster, asked, ret);
+    }
     if (error == ERR_CAN_NOT_COMPLETE)
         reason_set(
             "the answer is very large, and the cluster keeps changing; select fewer objects");
@@ -97,10 +115,11 @@ static uint32_t hand_over_objects(const struct object_query *q, struct objects_a
                                   CLUSPORT_OBJECTS **ret)
 {
     CLUSPORT_OBJECTS head = {.cbSize = sizeof(head),
-                             .fQuorate = answer->has_quorum,
+                             .fQuorate = strcmp(answer->stale, "no-quorum") != 0,
                              .ullRevision = answer->revision,
                              .cbTexts = answer->texts.size - sizeof(head)};
     struct buffer *b = &answer->texts;
+    memcpy(head.szStale, answer->stale, sizeof(head.szStale));
     for (size_t type = 0; type < ARRAY_SIZE(answer->counts); type++)
         head.cObjects += head.cOfType[type] = answer->counts[type];
     if (head.cObjects > head.cbTexts / q->part_count)
@@ -119,10 +138,11 @@ static uint32_t hand_over_objects(const struct object_query *q, struct objects_a
     return ERR_SUCCESS;
 }
 
-static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_PARTS],
+static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_QUERIED_PARTS],
                               struct object_query *ret)
 {
-    if (!given || given->cbSize < sizeof(*given) || !given->pdwParts || given->cParts > MAX_PARTS)
+    if (!given || given->cbSize < sizeof(*given) || !given->pdwParts ||
+        given->cParts > MAX_QUERIED_PARTS)
         return false;
     for (size_t i = 0; i < given->cParts; i++)
         parts[i] = (uint8_t)MIN(given->pdwParts[i], (DWORD)UINT8_MAX);
@@ -160,7 +180,7 @@ DWORD WINAPI ClusportReadObjects(HCLUSTER hCluster, const CLUSPORT_QUERY *pQuery
         object_acquire(hCluster, LIB_HANDLE_CLUSTER);
     _cleanup_(selection_destroyp) struct selection *selection = NULL;
     struct object_query q;
-    uint8_t parts[MAX_PARTS];
+    uint8_t parts[MAX_QUERIED_PARTS];
     if (!cluster)
         return ERR_INVALID_HANDLE;
     if (!ppObjects || !take_object_query(pQuery, parts, &q))

@@ -6,10 +6,17 @@
 #include "change/selection.h"
 #include "clusport.h"
 #include "lib/object.h"
+#include "rpc/rpc_interface.h"
+
+#define MAX_QUERIED_PARTS 32
 
 /* Works as ClusportReadObjects(), with a valid query and a selection or NULL. The parts up to the
  * detail, and the group's id, can be read after CloseCluster(). */
 uint32_t read_objects(struct api_object *cluster, const struct object_query *q,
                       const struct selection *selection, CLUSPORT_OBJECTS **ret);
+
+/* Gives the results of ReadObjectsEx from the operations of a service of 1.8.0. */
+uint32_t read_page_of_1_8(struct api_object *cluster, struct private_ReadObjectsEx *a,
+                          struct rpc_arena *arena, uint64_t *ret_generation);
 
 #endif

@@ -2,6 +2,7 @@
 #include "model/object_parts.h"
 
 #include "model/disk.h"
+#include "model/progress.h"
 #include "model/schema.h"
 
 struct part_writer {
@@ -11,6 +12,7 @@ struct part_writer {
     const struct group *group;
     const struct netinterface *interface;
     bool shows_secrets;
+    uint32_t leader;
     struct buffer *out;
 };
 
@@ -192,6 +194,8 @@ static void put_object_part(struct part_writer *w, enum object_part part)
         object_table_put_number(w->out, resource_status_bits(r));
     else if (part == PART_LAST_CHECK && r && r->checked_ns)
         object_table_put_number(w->out, (uint64_t)r->checked_ns / 1000000);
+    else if ((part == PART_TO_ONLINE || part == PART_TO_OFFLINE) && (r || w->group))
+        put_owned_part(w, progress_describe(w->m, w->o, part == PART_TO_ONLINE, w->leader));
     else if (part == PART_EXPRESSION && r && r->alternatives.count > 0)
         put_owned_part(w, dependency_expression(r));
     else
@@ -208,6 +212,7 @@ void model_put_parts(const struct model *m, const struct object *o, const struct
         .group = o->type == OBJECT_GROUP ? (const struct group *)o : NULL,
         .interface = o->type == OBJECT_NETWORK_INTERFACE ? (const struct netinterface *)o : NULL,
         .shows_secrets = shows_secrets,
+        .leader = q->leader,
         .out = out};
     for (size_t i = 0; i < q->part_count; i++)
         put_object_part(&w, q->parts[i]);

@@ -117,6 +117,9 @@ bool pipeline_knows_states(const struct pipeline *p);
 const char *pipeline_feed_obstacle(struct pipeline *p);
 /* Returns whether a snapshot would have the present states, as far as this node knows. */
 bool pipeline_has_present_states(const struct pipeline *p);
+/* Returns why the model may have only the last known states, as a reason of "port.stale", or "". A
+ * sync ends "behind". */
+const char *pipeline_stale_reason(struct pipeline *p);
 /* Returns whether the service of a cluster was frozen, and has made no sync since. */
 bool pipeline_was_frozen(struct pipeline *p);
 /* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It

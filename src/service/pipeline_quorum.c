@@ -304,3 +304,16 @@ bool pipeline_has_present_states(const struct pipeline *p)
 {
     return pipeline_knows_states(p) && !find_journal_obstacle(p);
 }
+
+/* A port that is current stays so in a short wait of Corosync, but no new one becomes current. */
+const char *pipeline_stale_reason(struct pipeline *p)
+{
+    if (!feed_has_quorum(p->feed))
+        return "no-quorum";
+    if (p->shows_wait && !find_journal_obstacle(p))
+        return "corosync-waits";
+    if (pipeline_has_present_states(p) && pipeline_was_frozen(p))
+        return "behind";
+    const char *obstacle = pipeline_feed_obstacle(p);
+    return obstacle ? obstacle : "";
+}

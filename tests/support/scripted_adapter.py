@@ -42,6 +42,7 @@ class PacemakerTest(CliTest):
         self.service.use_adapter("socket_adapter", "lone-group.so")
         self.requests, self.effects, self.pipes = [], {}, []
         self.previews, self.actions, self.causes, self.awaiting = [], [], {}, []
+        self.idle_questions = []  # the numbers of `await-idle`
         self.reason, self.rest_of_preview = "", {}  # the answers to requests and previews include these
         self.last_forecast = {"report": "forecast", "state": "current", "detail": "", "groups": [], "warnings": []}
         for name in "TEST_REPORTS", "TEST_COMMANDS":
@@ -104,6 +105,8 @@ class PacemakerTest(CliTest):
                     self.send(**self.last_forecast)
                 elif request["command"] == "await-forecast":
                     self.awaiting.append(request["request"])
+                elif request["command"] == "await-idle":
+                    self.idle_questions.append(request["question"])
                 elif request["command"] == "preview":
                     self.answer_preview(request)
                 elif request["command"] == "why":

@@ -1,4 +1,4 @@
 foreach part : ['agent', 'service', 'lib', 'resutils', 'notify', 'durable', 'badinput', 'attack', 'replication',
-  'stress', 'cli', 'python', 'conformance', 'remote', 'faults']
+  'stress', 'cli', 'python', 'conformance', 'doors', 'remote', 'faults']
   subdir(part)
 endforeach

@@ -134,7 +134,7 @@ static int verb_registry_list(struct cli *cli, int argc, char **argv)
     if (!all)
         return cli_fail(cli, GetLastError(), "cannot open key '%s'", path);
     if (cli->json) {
-        struct buffer json = begin_json_list("entries");
+        struct buffer json = begin_json_list("entries", NULL);
         for (size_t i = 0; i < all->cObjects; i++)
             put_entry_as_json(&json, all->ppszParts + i * ENTRY_PARTS);
         return print_json_list(&json);

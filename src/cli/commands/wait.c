@@ -162,15 +162,15 @@ static int verb_wait(struct cli *cli, int argc, char **argv)
         return cli_usage(cli, "the name of the %s is missing", argv[1]);
 
     if (strncmp(goal, "state=", 6) == 0) {
-        t.goal = GOAL_STATE;
+        t.goal = ClusportGoalState;
         t.state = goal + 6;
     } else if (strcmp(goal, "exists") == 0 || strcmp(goal, "deleted") == 0) {
-        t.goal = goal[0] == 'e' ? GOAL_EXISTS : GOAL_DELETED;
+        t.goal = goal[0] == 'e' ? ClusportGoalExists : ClusportGoalDeleted;
     } else {
-        t.goal = GOAL_STATE;
+        t.goal = ClusportGoalState;
         t.state = goal;
     }
-    if (t.goal == GOAL_STATE && refuse_state(cli, &t, goal) != 0)
+    if (t.goal == ClusportGoalState && refuse_state(cli, &t, goal) != 0)
         return EXIT_USAGE;
 
     exit_code = cli_open(cli);

@@ -8,6 +8,7 @@
 #include "cli/objects/last_error.h"
 #include "cli/objects/parts.h"
 #include "cli/objects/selection_options.h"
+#include "cli/session/connection.h"
 #include "cli/session/supervision.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/names.h"
@@ -192,7 +193,7 @@ static void put_listed_row(struct buffer *json, const struct list_request *r, co
 static int print_listed_json(const struct list_request *r, const CLUSPORT_OBJECTS *all)
 {
     const char *row[ARRAY_SIZE(r->parts)];
-    struct buffer json = begin_json_list(r->listing->key);
+    struct buffer json = begin_json_list(r->listing->key, all->szStale);
     for (size_t i = 0; i < all->cObjects; i++)
         if (take_listed_row(r, all, i, row))
             put_listed_row(&json, r, row);
@@ -204,7 +205,7 @@ int list_objects(struct cli *cli, int argc, char **argv, const struct listing *l
     struct list_request r = {.listing = listing};
     int exit_code = take_list_options(cli, argc, argv, &r);
     if (exit_code == 0)
-        exit_code = cli_open_for_verb(cli);
+        exit_code = cli_open(cli);
     if (exit_code != 0)
         return exit_code;
     for (; listing->columns[r.column_count].title; r.column_count++)
@@ -226,6 +227,6 @@ int list_objects(struct cli *cli, int argc, char **argv, const struct listing *l
                         "last states; 'clusport status' shows them");
     if (all->cObjects == 0 && query.pSelection)
         cli_note(cli, "no %s matches the selection", listing->word);
-    warn_if_unsupervised(cli);
+    warn_of_stale_answer(cli, all->szStale);
     return cli->json ? print_listed_json(&r, all) : print_listed_table(cli, &r, all);
 }

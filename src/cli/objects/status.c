@@ -16,7 +16,7 @@
 struct cluster_status *status_create(void)
 {
     struct cluster_status *s = or_exit(calloc(1, sizeof(*s)));
-    s->cluster = s->warning = "";
+    s->cluster = s->warning = s->stale_reason = "";
     s->kept = or_exit(json_array());
     return s;
 }
@@ -145,6 +145,7 @@ struct cluster_status *status_read_objects(HCLUSTER cluster, DWORD *ret_error)
         return NULL;
     const char *const *parts = s->objects->ppszParts;
     s->revision = s->objects->ullRevision;
+    s->stale_reason = s->objects->szStale;
     for (DWORD i = 0; i < s->objects->cOfType[CLUSTER_OBJECT_TYPE_CLUSTER]; i++) {
         s->cluster = parts[NAME];
         s->warning = parts[DETAIL];

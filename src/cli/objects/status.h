@@ -48,7 +48,10 @@ struct cluster_status {
     const char *cluster, *warning;
     uint64_t revision; /* of all rows */
     struct status_rows nodes, networks, interfaces, groups, resources;
-    bool is_stale; /* the states are the last known ones */
+    const char *stale_reason; /* szStale of the rows, or "disconnected" without a service */
+    /* No state is known to be the present one. For other reasons the rows and the problems say what
+     * is in doubt. */
+    bool is_stale;
 
     /* Without a service, these stay zero. */
     enum certainty has_quorum, is_in_maintenance;

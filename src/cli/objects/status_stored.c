@@ -106,6 +106,7 @@ struct cluster_status *status_read_stored_objects(const char *state)
     json_push(s->kept, objects);
     s->revision = (uint64_t)json_number_field(json_array_get(objects, 0), "revision");
     s->is_stale = true;
+    s->stale_reason = "disconnected";
     JSON_FOREACH (o, objects) {
         if (json_has_text(o, "type", "cluster")) {
             s->cluster = json_text_field(o, "name");

@@ -20,8 +20,5 @@ void warn_of_stray_units(struct cli *cli, const struct cli_object *o);
 /* Returns the reasons why a resource or group waits or has failed as one malloc'ed text, "" if
  * there is none. */
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name);
-/* Returns whether the resource depends on another resource that is down and will not be restarted
- * soon. */
-bool lacks_provider(struct cli *cli, const char *resource);
 
 #endif

@@ -4,21 +4,17 @@
 
 #include <stdbool.h>
 
-#include <clusapi.h>
+#include <clusport.h>
 
 #include "cli/cli.h"
 #include "cli/objects/object.h"
-#include "cli/requests/overtaken.h"
-
-enum goal { GOAL_STATE, GOAL_EXISTS, GOAL_DELETED };
 
 struct target {
     enum cli_object_type type;
     const char *name;
-    enum goal goal;
-    const char *state;
-    bool ends_at_failure;         /* after a request, Failed ends the wait */
-    struct sent_request *request; /* NULL for `clusport wait` */
+    const char *id; /* or NULL */
+    CLUSPORT_GOAL goal;
+    const char *state; /* NULL unless the goal is a state */
 };
 
 /* Waits until the target meets its goal, and prints the result. Returns an exit code. */

@@ -186,7 +186,7 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster,
     }
     metrics_put_header(p, "clusport_stale", "gauge",
                        "Whether this node knows only the last states; then they are omitted.");
-    metrics_put_sample(p, "clusport_stale", s->is_stale, NULL);
+    metrics_put_sample(p, "clusport_stale", *s->stale_reason != 0, NULL);
     metrics_put_header(p, "clusport_maintenance", "gauge",
                        "Whether the whole cluster is in maintenance mode.");
     metrics_put_sample(p, "clusport_maintenance", s->is_in_maintenance == KNOWN_TRUE, NULL);

@@ -59,15 +59,6 @@ json_t *fetch_journal_status(HCLUSTER cluster)
     return journals ? journals : json_null();
 }
 
-char *fetch_doubt_about_states(HCLUSTER cluster)
-{
-    json_auto_t *status = fetch_journal_status(cluster);
-    const json_t *wait = json_object_get(status, "corosync_wait");
-    if (json_is_false(json_object_get(status, "supervised")))
-        return or_exit(strdup("this node cannot write its journal"));
-    return wait ? or_exit(strdup(json_text_field(wait, "text"))) : NULL;
-}
-
 void unfold_forecast_list(json_t *forecast, const char *key)
 {
     const json_t *folded = json_object_get(forecast, key);

@@ -30,8 +30,6 @@ json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const
 json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error);
 /* Returns the state of the nodes' journals, or JSON null if the service does not tell. */
 json_t *fetch_journal_status(HCLUSTER cluster);
-/* Returns why a node with quorum has only the last known states, malloc'ed, or NULL. */
-char *fetch_doubt_about_states(HCLUSTER cluster);
 /* Returns the gap in the history that has not ended, or NULL if this node's view is up to date. */
 const json_t *find_open_gap(const json_t *gaps);
 

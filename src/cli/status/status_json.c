@@ -134,7 +134,9 @@ void status_write_json(const struct cluster_status *s, FILE *file)
     put_status_text(b, "warning", s->warning);
     json_key(b, "revision");
     json_put_number(b, (int64_t)s->revision);
-    put_status_value(b, "stale", json_boolean(s->is_stale));
+    put_status_value(b, "stale", json_boolean(*s->stale_reason));
+    if (*s->stale_reason)
+        put_status_text(b, "stale_reason", s->stale_reason);
     put_status_value(b, "quorate", certainty_to_json(s->has_quorum));
     put_status_value(b, "maintenance", certainty_to_json(s->is_in_maintenance));
     put_status_rows(&w, "nodes", s, &s->nodes);

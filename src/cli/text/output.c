@@ -184,12 +184,16 @@ const char *color_of_state(const struct cli *cli, const char *state)
     return "";
 }
 
-struct buffer begin_json_list(const char *key)
+struct buffer begin_json_list(const char *key, const char *stale)
 {
     struct buffer json = {0};
     json_begin(&json, '{');
     json_key(&json, "version");
     json_put_number(&json, 1);
+    if (stale && *stale) {
+        json_key(&json, "stale_reason");
+        json_put_string(&json, stale);
+    }
     json_key(&json, key);
     json_begin(&json, '[');
     return json;

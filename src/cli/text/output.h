@@ -12,7 +12,8 @@
 int print_list(struct cli *cli, const char *key, json_t *array, const struct column *columns);
 /* These write the same JSON without a tree. The caller appends the rows between the two calls, with
  * base/json_write.h. The second releases the buffer, and returns an exit code. */
-struct buffer begin_json_list(const char *key);
+/* `stale` is szStale of the answer, or NULL for a list without states. */
+struct buffer begin_json_list(const char *key, const char *stale);
 int print_json_list(struct buffer *json);
 /* Prints an object as `key: value` lines or as JSON, and releases it. Returns an exit code. */
 int print_object(struct cli *cli, json_t *object);

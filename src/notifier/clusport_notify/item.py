@@ -12,6 +12,12 @@ MIGRATED = "migrated live"  # marks an ended group item whose incidents were all
 LOSS = "node:"  # with names, this marks the items of a lookout that share the page for those nodes
 
 
+def lacks_states(status: Json) -> bool:
+    """Returns whether the node cannot tell what runs. With the other reasons its problems hold."""
+    is_partial = status.get("stale_reason") in ("checking", "journal-stalled", "behind")
+    return bool(status["stale"]) and not is_partial
+
+
 class Problem(NamedTuple):
     """These are fields of a problem in the status, or made up for what that does not list."""
     key: str

@@ -7,7 +7,7 @@ import shlex
 from typing import Dict, Iterator, List, NamedTuple, Optional, Set
 
 from .decide import Entry, Told, decide
-from .item import LOSS, STEADY_S, Item, Json, Problem, is_up
+from .item import LOSS, STEADY_S, Item, Json, Problem, is_up, lacks_states
 from .outbox import Message
 from .pacemaker import NO_DC, View, with_ordered_fencing
 from .survey import Check, Survey, explain_problem
@@ -30,14 +30,15 @@ class Sight(NamedTuple):
     own_node: str = ""  # this node's name in the cluster; only needed with a stale status
 
     def is_clear(self) -> bool:
-        return self.status is not None and not self.status["stale"] and self.status["quorate"] is not False
+        status = self.status
+        return status is not None and not lacks_states(status) and status["quorate"] is not False
 
     def is_supervised(self) -> bool:
         return bool((self.status or {}).get("supervised", True))
 
     def explain(self) -> Json:
         """Returns the problem that says why the status is stale, if there is one."""
-        if not self.status or not self.status["stale"]:
+        if not self.status or not lacks_states(self.status):
             return {}
         return next(iter(self.status["problems"]), {})
 

@@ -11,7 +11,7 @@ import time
 from typing import Optional
 
 from . import commands, node_state
-from .item import Json
+from .item import Json, lacks_states
 from .library import RPC_S_SERVER_UNAVAILABLE, CallFailed, Library
 from .settings import BadSettings
 from .text import moment, plain, seconds_of
@@ -66,7 +66,7 @@ def change(clusport: str, length: str, reason: str) -> str:
         if error.code == ERROR_ACCESS_DENIED:
             raise BadSettings("a silence needs permission to change the cluster") from None
         status = None if error.code == RPC_S_SERVER_UNAVAILABLE else commands.read_status(clusport)
-        if status and not status["stale"]:
+        if status and not lacks_states(status):
             raise BadSettings(f"the cluster has not confirmed the change: {error}; check 'clusport status', and try again") from None
     is_on(status, False)  # a notifier must not take the cluster's older silence for news
     if not node_state.save(NAME, {**node_state.load(NAME), "until": until}):

@@ -90,13 +90,15 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
     return count;
 }
 
-PRIVATE_OPERATION(ReadObjects)
+static uint32_t put_page_of_objects(struct request *r, struct private_ReadObjectsEx *a)
 {
-    _cleanup_(object_page_fini) struct object_page p = {.query = {.types = a->types,
-                                                                  .name = a->name,
-                                                                  .parts = a->parts.data,
-                                                                  .part_count = a->parts.size},
-                                                        .to_skip = a->skipped};
+    _cleanup_(object_page_fini) struct object_page p = {
+        .query = {.types = a->types,
+                  .name = a->name,
+                  .parts = a->parts.data,
+                  .part_count = a->parts.size,
+                  .leader = pipeline_leader(r->service->pipeline)},
+        .to_skip = a->skipped};
     const int error = selection_decode(a->selection.data, a->selection.size, &p.selection);
     if (error < 0 || !object_query_is_valid(&p.query))
         return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
@@ -119,7 +121,29 @@ PRIVATE_OPERATION(ReadObjects)
     if (buffer_failed(&p.table))
         return ERR_NOT_ENOUGH_MEMORY;
     a->revision = (int64_t)model_revision(request_model(r));
-    a->quorate = feed_has_quorum(pipeline_feed(r->service->pipeline));
     a->has_more = p.has_more;
     return request_set_bytes(r, p.table.data, p.table.size, &a->table);
+}
+
+PRIVATE_OPERATION(ReadObjectsEx)
+{
+    const uint32_t code = put_page_of_objects(r, a);
+    return code ? code
+                : request_set_text(r, pipeline_stale_reason(r->service->pipeline), &a->stale);
+}
+
+/* Only libraries of 1.8.0 call this. */
+PRIVATE_OPERATION(ReadObjects)
+{
+    struct private_ReadObjectsEx page = {.types = a->types,
+                                         .name = a->name,
+                                         .selection = a->selection,
+                                         .parts = a->parts,
+                                         .skipped = a->skipped};
+    const uint32_t code = put_page_of_objects(r, &page);
+    a->revision = page.revision;
+    a->quorate = feed_has_quorum(pipeline_feed(r->service->pipeline));
+    a->has_more = page.has_more;
+    a->table = page.table;
+    return code;
 }

@@ -84,8 +84,8 @@ class OneMachine(CliTest):
         self.assertEqual([(each["kind"], each["severity"]) for each in status["problems"]],
                          [("journal-write", "critical")])
         self.assertEqual(outcome("check")[0], 1)
-        for command in ["why", "web"], ["group", "list"]:
-            self.assertIn("only what was last known", outcome(*command)[2])
+        for command in ["why", "web"], ["group", "show", "web"]:
+            self.assertIn("states are the last known ones", outcome(*command)[2])
         self.limit_files(resource.RLIM_INFINITY)
         until(lambda: not self.json("status", "web")["problems"])
 

@@ -176,29 +176,10 @@ class Pacemaker(PacemakerTest):
         self.effects = {"restart": lambda _: self.report_web("OnlinePending", "2")}
         self.assertEqual(outcome("resource", "restart", "page", "--timeout", "10ms")[0], 124)
 
-    def test_when_a_wait_is_in_vain(self):
-        """A check of the providers comes each second, and two of them must agree."""
-        def waiting(name, *providers):
-            return resource(name, "web", "Offline", depends=[list(map(guid, p)) if isinstance(p, list) else guid(p) for p in providers])
-
-        self.start(groups=[group("web", "Failed")],
-                   resources=[resource("soon", "web", "Failed", restarts=True), resource("dead", "web", "Failed"), resource("gone", "web", "Failed"),
-                              resource("fine", "web"), resource("runs", "web", depends=[guid("dead")]), waiting("a", "soon"),
-                              waiting("b", "fine", "dead"), waiting("c", ["dead", "gone"]), waiting("d", "runs")])
-        cases = (("resource", "a", "2500ms", 124), ("resource", "b", "1500ms", 124), ("resource", "b", "30s", 3), ("resource", "c", "30s", 3),
-                 ("resource", "d", "2500ms", 124), ("group", "web", "10ms", 124))
-        waiters = [self.spawn(kind, "online", name, "--wait", "--timeout", timeout) for kind, name, timeout, _ in cases]
-        self.assertEqual([waiter.wait(LIMIT) for waiter in waiters], [case[3] for case in cases], [waiter.stderr.read() for waiter in waiters])
-
     def test_requests_that_others_overtake(self):
-        """Pacemaker's own tools switch a resource without its dependents."""
-        self.start(groups=[group("web", "PartialOnline"), group("far", "Online", "3"), {**CLONE, "state": "Offline", "wanted": False}],
-                   resources=[resource("page", "web"), resource("disk", "web", "Offline", wanted=False),
-                              resource("top", "web", "Offline", depends=[guid("disk")]), resource("away", "far", node="3")])
-        cases = {"resource offline page": (3, "later request to bring it online"), "resource online disk": (3, "later request to take it offline"),
-                 "group offline web": (3, "to bring resource 'page' online"), "group online web": (3, "to take resource 'disk' offline"),
-                 "resource online top": (3, "waits until 'disk' is online"), "group move far --node node2": (3, "has moved it to 'node3'"),
-                 "group online far --node node2": (3, "has moved it to 'node3'"), "group online dbs --timeout 2500ms": (124, "not Online in time")}
+        self.start(groups=[group("far", "Online", "3"), {**CLONE, "state": "Offline"}], resources=[resource("away", "far", node="3")])
+        cases = {"group move far --node node2": (3, "has moved it to 'node3'"), "group online far --node node2": (3, "has moved it to 'node3'"),
+                 "group online dbs --timeout 2500ms": (124, "not Online in time")}
         self.report(resources=[resource("db@node1", "dbs", "Offline", "", wanted=False, instance=True)])
         self.done("wait", "--for", "exists", "resource", "db@node1")
         for waiter, (code, text) in [(self.spawn(*line.split(), "--wait"), result) for line, result in cases.items()]:

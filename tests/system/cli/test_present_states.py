@@ -117,8 +117,6 @@ class OneMachine(CliTest):
         for watch in watches:
             self.assertEqual(next_change(watch), ("port.stale", "journal-failed"))
         self.assertEqual(outcome(*INITIAL, "--timeout", "0")[:2], (124, ""))
-        online = "wait", "--for", "state=online", "resource", "app", "--timeout", "0"
-        self.assertIn("cannot write its journal", self.refused(124, *online))
         self.limit_files(resource.RLIM_INFINITY)
         for watch in watches:
             self.assertEqual(next_change(watch), ("resource.state", "Failed"))

@@ -93,21 +93,6 @@ class WatchAndWait(CommandTest):
             self.assertEqual(waiter.wait(LIMIT), 0, called)
             self.done("resource", "offline", name, "--wait")
 
-    def test_wait_for_what_is_being_checked(self):
-        """After its start the service shows the last state. Only a check tells whether it still holds."""
-        name = "checked"
-        script = self.scripted(name, "case $1 in Online) : >$0.runs;; Offline | Terminate) rm -f $0.runs;;\n"
-                                     "*) [ ! -p $0.go ] || read line <$0.go; test -e $0.runs;; esac")
-        self.done("resource", "online", name, "--wait")
-        self.service.end(signal.SIGKILL)
-        os.mkfifo(script + ".go")
-        self.service.start()
-        for kind, what in (("resource", name), ("group", self.group)):
-            self.assertEqual(run("wait", "--for", "state=online", kind, what, "--timeout", "10ms").returncode, 124)
-        write(script + ".go", "\n")
-        os.unlink(script + ".go")
-        self.done("wait", "--for", "state=online", "group", self.group, "--timeout", "30s")
-
     def test_wait_follows_a_restart(self):
         """The first start fails, and the cluster tries again automatically."""
         name = "again"
@@ -133,14 +118,14 @@ class WatchAndWait(CommandTest):
     def assert_overtaken(self, waiter, by):
         output, errors = waiter.communicate(timeout=LIMIT)
         self.assertEqual((waiter.returncode, output), (3, ""), errors)
-        self.assertIn(f": overtaken by a later request to {by}\n", errors)
+        self.assertIn(f": overtaken by a later request {by}\n", errors)
 
     def test_offline_overtakes_a_restart(self):
         release = self.held("restarted", "Offline")
         self.done("resource", "online", "restarted", "--wait")
         restart = self.begin("resource", "restart", "restarted")
         self.done("resource", "offline", "restarted")
-        self.assert_overtaken(restart, "take it offline")
+        self.assert_overtaken(restart, "to take it offline")
         # A restart after the request for offline wins.
         restart = self.spawn("resource", "restart", "restarted")
         self.refused(1, "resource", "restart", "restarted", "--timeout", "200ms")
@@ -152,8 +137,8 @@ class WatchAndWait(CommandTest):
         whole = self.begin("group", "online", self.group)
         one = self.begin("resource", "online", "slow")
         self.done("group", "offline", self.group)
-        self.assert_overtaken(whole, "take it offline")
-        self.assert_overtaken(one, "take it offline")
+        self.assert_overtaken(whole, "to take it offline")
+        self.assert_overtaken(one, "to take it offline")
         release()
 
     def test_requests_for_resources_overtake_a_group(self):
@@ -166,13 +151,13 @@ class WatchAndWait(CommandTest):
         self.done("resource", "offline", "dropped")
         self.done("resource", "delete", "dropped")
         one.send_signal(signal.SIGCONT)
-        self.assert_overtaken(one, "delete it")
+        self.assert_overtaken(one, "to delete it")
         self.dummy("added")
         self.done("resource", "rename", "last", "first")
         self.resources[0] = "first"
         release()
         self.assertEqual(renamed.wait(LIMIT), 0)
-        self.assert_overtaken(whole, "add resource 'added'")
+        self.assert_overtaken(whole, "that leaves resource 'added' offline")
 
     def test_online_overtakes_a_stop(self):
         release = self.held("lingering", "Offline")
@@ -181,7 +166,7 @@ class WatchAndWait(CommandTest):
         whole = self.begin("group", "offline", self.group)
         self.done("resource", "online", "back", "--wait")
         release()
-        self.assert_overtaken(whole, "bring resource 'back' online")
+        self.assert_overtaken(whole, "to bring resource 'back' online")
 
     def test_a_wait_visits_each_provider_once(self):
         """There are 2^24 paths from the top to the resource that fails."""
