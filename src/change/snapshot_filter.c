@@ -144,14 +144,6 @@ struct kind_set snapshot_kinds_of_pattern(const struct kind_set *events)
     return kind_set_is_empty(&objects) ? values : objects;
 }
 
-struct kind_set snapshot_kinds_of_objects(const struct kind_set *records)
-{
-    struct kind_set objects = {0};
-    KINDS_FOREACH (kind, records)
-        kind_set_add_object(&objects, kind);
-    return objects;
-}
-
 /* ---- the wire form: each filter has three fields, and each field a 32-bit size. They are the
  * kinds, of 16 bits each; the id with its NUL, or nothing; and the selection. ---- */
 

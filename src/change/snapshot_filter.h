@@ -39,9 +39,6 @@ bool kind_set_is_empty(const struct kind_set *set);
 enum change_kind snapshot_object_kind(enum object_type type);
 /* Returns the kinds of the records for one pattern, which matches these kinds of events. */
 struct kind_set snapshot_kinds_of_pattern(const struct kind_set *events);
-/* Returns the kinds of the objects that have these records. They are all that a service of 1.7.0
- * can send. */
-struct kind_set snapshot_kinds_of_objects(const struct kind_set *records);
 
 struct snapshot_filter {
     struct kind_set kinds; /* of records */

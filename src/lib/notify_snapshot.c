@@ -33,31 +33,6 @@ static void add_filter_of_port(struct notify_snapshot *snapshot, struct snapshot
         notify_snapshot_add_filter(snapshot, &f);
 }
 
-static uint32_t keep_snapshot(int64_t revision, const struct rpc_bytes *records,
-                              struct notify_snapshot *ret)
-{
-    ret->next_revision = (uint64_t)revision + 1;
-    return buffer_append(&ret->records, records->data, records->size) < 0 ? ERR_NOT_ENOUGH_MEMORY
-                                                                          : 0;
-}
-
-/* A service of 1.7.0 sends all objects. Its registry can be far larger than those, so only a port
- * that would deliver it asks for it. */
-static uint32_t read_old_snapshot(struct session *s, struct notify_snapshot *ret)
-{
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    const struct kind_set registry = kind_set_of_type(&ret->kinds, OBJECT_REGISTRY);
-    ret->lacks_values = true;
-    if (kind_set_is_empty(&registry)) {
-        struct private_SnapshotOfObjects a = {0};
-        const uint32_t error = session_ask(s, &private_op_SnapshotOfObjects, &a, &arena);
-        return error ? error : keep_snapshot(a.revision, &a.objects, ret);
-    }
-    struct private_Snapshot whole = {0};
-    const uint32_t error = session_ask(s, &private_op_Snapshot, &whole, &arena);
-    return error ? error : keep_snapshot(whole.revision, &whole.objects, ret);
-}
-
 uint32_t notify_snapshot_read(struct session *s, struct notify_snapshot *snapshot)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
@@ -73,17 +48,12 @@ uint32_t notify_snapshot_read(struct session *s, struct notify_snapshot *snapsho
     struct private_SnapshotForFilters a = {
         .filters = {.data = filters->data, .size = (uint32_t)filters->size}};
     const uint32_t error = session_ask(s, &private_op_SnapshotForFilters, &a, &arena);
-    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE)
-        return read_old_snapshot(s, snapshot);
-    return error ? error : keep_snapshot(a.revision, &a.records, snapshot);
-}
-
-/* An empty snapshot would say that no incident is open. So in place of the values that a service
- * of 1.7.0 lacks, a filter gets the objects, as it did in that release. */
-static void settle_for_objects(const struct notify_snapshot *snapshot, struct kind_set *kinds)
-{
-    if (snapshot->lacks_values)
-        *kinds = snapshot_kinds_of_objects(kinds);
+    if (error != 0)
+        return error;
+    snapshot->next_revision = (uint64_t)a.revision + 1;
+    return buffer_append(&snapshot->records, a.records.data, a.records.size) < 0
+               ? ERR_NOT_ENOUGH_MEMORY
+               : ERR_SUCCESS;
 }
 
 uint32_t notify_snapshot_read_first(struct session *s, struct port_registration *registrations,
@@ -92,10 +62,7 @@ uint32_t notify_snapshot_read_first(struct session *s, struct port_registration 
     for (const struct port_registration *r = registrations; r < registrations + count; r++)
         add_filter_of_port(ret,
                            (struct snapshot_filter){r->initial_kinds, r->object_id, r->selection});
-    const uint32_t error = notify_snapshot_read(s, ret);
-    for (size_t i = 0; i < count; i++)
-        settle_for_objects(ret, &registrations[i].initial_kinds);
-    return error;
+    return notify_snapshot_read(s, ret);
 }
 
 /* ---- a snapshot that comes later ----
@@ -140,8 +107,6 @@ static bool add_filters_of_waiting_port(struct notify_port *p, const struct sess
 static void begin_at_snapshot_locked(struct notify_port *p, struct notify_snapshot *snapshot)
 {
     _cleanup_(feed_unrefp) struct feed *feed = feed_ref(p->reader.feed);
-    for (size_t i = 0; i < p->port->registration_count; i++)
-        settle_for_objects(snapshot, &p->port->registrations[i]->initial_kinds);
     port_start_over(p->port, snapshot->next_revision);
     port_set_snapshot(p->port, &snapshot->records);
     port_reader_begin_history(&p->reader, feed);
