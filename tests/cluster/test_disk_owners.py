@@ -191,6 +191,21 @@ class Owners(SharedDisks):
                       "--accept-data-loss")
         self.assertEqual(self.hosts("/run/dd"), ["node1"])
 
+    def test_override_for_another_group_accepts_no_writer(self):
+        device = self.share_disk("idle")
+        self.own_group("gidle", "idle", "Physical Disk", f"Device={device}", "Directory=/run/idle")
+        self.dummy("stranger")
+        self.clusport("node1", "resource", "owners", "idle", "node1")
+        self.clusport("node1", "group", "online", "gidle", "--wait")
+        self.clusport("node1", "node", "pause", "node1", "--drain")
+        self.wait(self.nodes, "state=offline", "resource", "idle")
+        self.hold("node1", device, "os.O_WRONLY")
+        self.clusport("node1", "group", "online", "stranger", "--wait", "--accept-data-loss")
+        self.inside("node1", "crm_standby", "--node", "node1", "--delete")
+        until(lambda: "has the device open for writing" in self.attempt("node1", "status").stdout,
+              "the failed start")
+        self.assertEqual(self.hosts("/run/idle"), [])
+
     def test_application_beneath_its_disk(self):
         device = self.share_disk("base")
         self.own_group("shop", "base", "Physical Disk", f"Device={device}", "Directory=/run/base")

@@ -210,7 +210,10 @@ void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all)
 
 bool disk_claim_heeds_holders(const struct disk_claim *c)
 {
-    return c->may_mount && !c->is_of_directory && resource_is_physical_disk(c->resource);
+    /* The client has accepted no loss for a disk that only waits, and might follow. */
+    const bool is_meant = c->is_requested || c->resource->o.state == RESOURCE_ONLINE;
+    return c->may_mount && is_meant && !c->is_of_directory &&
+           resource_is_physical_disk(c->resource);
 }
 
 /* A node that does not answer this will not answer the agent either. */

@@ -53,7 +53,7 @@ void disk_claims_fini(struct disk_claims *all);
 bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim *b);
 /* Asks all nodes what they have mounted: disk_mounts.h. */
 void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all);
-/* Returns whether the request may lead to a start that a process with the device could fail. */
+/* Returns whether the request starts, restarts or moves the claim's Physical Disk. */
 bool disk_claim_heeds_holders(const struct disk_claim *c);
 /* Tells all nodes that the client accepts the present holders of those devices. */
 void disk_claims_accept_holders(struct survey *s, const struct disk_claims *all);
