@@ -114,6 +114,7 @@ class Groups(DiskTest):
             self.ask(f"group offline g-{name} --wait")
         for name, device in ("path", self.device), ("label", f"LABEL={self.label}"):
             self.add(name, DISK, device, "data")
+            self.ask(f"resource set {name} --common RestartAction=0")  # each attempt waits
             writers = [begin_writer()]
             self.ask(f"group online g-{name} --dry-run --accept-data-loss")
             expect_failure(name, writers[0].pid)
