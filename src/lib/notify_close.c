@@ -13,8 +13,6 @@
  * Programs end their loop by closing the cluster handle, so that wait is limited. Only waiting
  * counts: a program that is slow to read loses nothing while the service answers. */
 
-/* The examples of release 1.7 close the port two seconds after the cluster handle, and take the
- * report of a loss for an error. So it must come later. */
 #define CLUSTER_CLOSE_WAIT_MS 3000
 
 /* One attempt to get the complete feed of the current service. */
@@ -77,6 +75,12 @@ static bool notify_port_has_owner_locked(const struct notify_port *p, uint64_t o
     return p->state == NOTIFY_BOUND && port_has_owner(p->port, owner);
 }
 
+static void limit_closes_locked(struct notify_port *p, int64_t due_ns)
+{
+    port_limit_closes(p->port);
+    p->close_due_ns = due_ns;
+}
+
 /* Returns whether the port has a HANDLE_CLOSE or a loss to report by due_ns. */
 static bool end_registrations_locked(struct notify_port *p, uint64_t owner, int64_t closed_ns,
                                      int64_t due_ns, bool is_in_time)
@@ -90,12 +94,10 @@ static bool end_registrations_locked(struct notify_port *p, uint64_t owner, int6
         port_handle_closed(p->port, owner, end);
     const bool is_end_unknown = !is_behind && !is_in_time; /* no new connection will tell it */
     const bool is_limited = due_ns && (is_end_unknown || port_owes_close(p->port, owner));
-    if (is_limited) {
-        port_limit_closes(p->port);
-        p->close_due_ns = due_ns;
-    } else if (is_end_unknown) {
+    if (is_limited)
+        limit_closes_locked(p, due_ns);
+    else if (is_end_unknown)
         port_resolve_closes(p->port, 0, end, end);
-    }
     notify_port_changed_locked(p);
     return is_limited;
 }
@@ -112,6 +114,12 @@ int64_t notify_handle_closed(const void *handle, bool is_cluster)
         bool is_in_time = true;
 
         pthread_mutex_lock(&p->lock);
+        /* This is for handles that were closed before the cluster. */
+        if (is_cluster && p->state == NOTIFY_BOUND && port_owes_close(p->port, owner)) {
+            limit_closes_locked(p, due_ns);
+            notify_port_changed_locked(p);
+            is_limited = true;
+        }
         if (notify_port_has_owner_locked(p, owner) &&
             (notify_port_is_behind_locked(p) || session_copies_feed(p->session->session)))
             is_in_time = notify_port_catch_up_locked(p, due_ns);

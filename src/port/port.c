@@ -265,12 +265,13 @@ void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_
 
 bool port_owes_close(const struct port *p, uint64_t owner)
 {
+    bool is_concerned = false, owes_close = false;
     for (size_t i = 0; i < p->registration_count; i++) {
         const struct registration *r = p->registrations[i];
-        if (r->owner == owner && r->pending & SYNTHETIC_HANDLE_CLOSE)
-            return true;
+        is_concerned |= r->owner == owner || r->parent == owner;
+        owes_close |= r->pending & SYNTHETIC_HANDLE_CLOSE;
     }
-    return false;
+    return is_concerned && owes_close;
 }
 
 void port_limit_closes(struct port *p)

@@ -439,6 +439,25 @@ static void test_close_without_service(void **state)
     assert_true(CloseClusterNotifyPort(port));
 }
 
+static void test_close_of_a_group_without_service(void **state)
+{
+    HCLUSTER own_cluster = OpenCluster(NULL);
+    HGROUP group = OpenClusterGroup(own_cluster, L"Cluster Group");
+    HCHANGE port = watch(0, 0);
+
+    watch_too(port, CLUSTER_CHANGE_GROUP_STATE | CLOSE, group, 1);
+    HCHANGE witness = watch_kinds("port.stale", NULL, NULL);
+    service_kill(service);
+    expect_kind(witness, "port.stale", NULL);
+    assert_true(CloseClusterGroup(group));
+    expect_nothing(port);
+    assert_ok(ends(closes_cluster, own_cluster));
+    assert_int_equal(take_event(port, EVENT_WAIT_MS), ERROR_INVALID_DATA);
+    expect_event(port, CLOSE, 1, L"Cluster Group");
+    service_again(service);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
 static void test_close_while_the_journal_is_needed(void **state)
 {
     HCLUSTER own_cluster;
@@ -545,6 +564,7 @@ int main(void)
         CLUSTER_TEST(test_many_handles),
         CLUSTER_TEST(test_many_handles_and_a_silent_successor),
         CLUSTER_TEST(test_close_without_service),
+        CLUSTER_TEST(test_close_of_a_group_without_service),
         CLUSTER_TEST(test_close_while_the_journal_is_needed),
         CLUSTER_TEST(test_close_with_a_silent_successor),
         CLUSTER_TEST(test_close_with_other_handles_open),
