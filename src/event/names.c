@@ -77,7 +77,7 @@ int event_names_set_cluster(struct event_names *t, const char *name)
     return 0;
 }
 
-static int event_names_set(struct event_names *t, const char *id, const char *name)
+int event_names_set(struct event_names *t, const char *id, const char *name)
 {
     const char *known = event_names_find(t, id);
     if (known && strcmp(known, name) == 0)

@@ -22,6 +22,7 @@ void event_names_fini(struct event_names *t);
 bool event_names_need_kind(const struct event_names *t, enum change_kind kind);
 /* These return 0 or -ENOMEM. A change may be learned again, until the next one is. */
 int event_names_set_cluster(struct event_names *t, const char *name);
+int event_names_set(struct event_names *t, const char *id, const char *name);
 int event_names_learn(struct event_names *t, const struct change *c);
 /* Gives a name to an id that the table lacks. With "" it no longer lacks it, but knows no name. */
 int event_names_add(struct event_names *t, const char *id, const char *name);

@@ -113,9 +113,16 @@ uint32_t notify_selection_begin(struct notify_port *p, struct session *s,
 
 uint32_t notify_selection_trace_locked(struct notify_port *p)
 {
-    if (!port_needs_groups(p->port) && port_trace_groups(p->port, &p->reader.source))
-        port_reader_rewind(&p->reader);
-    return port_needs_groups(p->port) ? notify_session_check_ports(p->session) : 0;
+    if (port_is_tracing(p->port)) {
+        port_reader_begin_detour(&p->reader);
+        const int r = port_read_ahead(p->port, &p->reader.source);
+        if (r < 0)
+            return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : 0;
+        port_reader_end_detour(&p->reader, r == 0);
+    }
+    if (port_needs_groups(p->port))
+        return notify_session_check_ports(p->session);
+    return p->port->lacks_groups && port_find_groups(p->port) < 0 ? ERR_NOT_ENOUGH_MEMORY : 0;
 }
 
 bool notify_groups_supply(struct session *s)

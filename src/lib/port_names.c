@@ -9,21 +9,23 @@
 #include "lib/notify_format.h"
 #include "lib/read_objects.h"
 #include "lib/session_internal.h"
-#include "port/selected.h"
+#include "port/filter.h"
 #include "rpc/slow_job.h"
 
 /* The port reads the present names once, and then learns from the changes that it passes, whatever
  * its filters are. A filter for all objects reads all names, and any other only those of its
  * resources' groups.
  *
- * So an event may have an id that the port does not know. Its object may be renamed or deleted by
- * now, and then the changes ahead in the feed have the name. Otherwise the service has it.
+ * So an event may have an id that the port does not know. The changes ahead may have its name, and
+ * otherwise the service has it.
+ *
+ * The service's names may be newer than the event. Then the port reads ahead (port/trace.c), and
+ * the names at its position replace them.
  *
  * The service may be slow, so it is asked without the port's lock. */
 
 #define MAX_QUESTIONS 16 /* for parts of the names; reading all is cheaper than many more */
 #define LOOKUP_MS 3000   /* then the event comes without the name */
-#define AHEAD_CHUNK (32u << 10)
 
 static const uint8_t own_name[] = {PART_ID, PART_NAME}, group_name[] = {PART_GROUP_ID, PART_GROUP};
 
@@ -39,6 +41,7 @@ static void note_missed_names(struct port_names *n)
 {
     n->has_missed = true;
     n->asked_generation = 0;
+    n->read_end = n->undone_end = n->traced_end = 0; /* they may be of another history */
 }
 
 static enum port_source_result on_port_wants_change(struct port_source *s, uint64_t from,
@@ -88,10 +91,10 @@ static bool is_for_all_objects(const struct port_registration *r)
 }
 
 /* Fills a table that has only its types: with all objects of `types`, of which the cluster is the
- * first, and with the groups of the filters' resources. */
+ * first, and with the groups of the filters' resources. *ret_end is the revision after them. */
 static uint32_t read_event_names(struct api_object *cluster, uint32_t types,
                                  const struct port_registration *filters, size_t filter_count,
-                                 struct event_names *names)
+                                 struct event_names *names, uint64_t *ret_end)
 {
     _cleanup_free_ CLUSPORT_OBJECTS *all = NULL;
     _cleanup_(buffer_fini) struct buffer pairs = {0};
@@ -100,6 +103,7 @@ static uint32_t read_event_names(struct api_object *cluster, uint32_t types,
     if (error != 0)
         return error;
     size_t count = all->cObjects;
+    *ret_end = all->ullRevision + 1;
     buffer_append(&pairs, all->pTexts, all->cbTexts);
     for (size_t i = 0; i < filter_count && !(types & 1u << OBJECT_GROUP); i++) {
         _cleanup_free_ CLUSPORT_OBJECTS *groups = NULL;
@@ -110,6 +114,7 @@ static uint32_t read_event_names(struct api_object *cluster, uint32_t types,
         if ((error = read_objects(cluster, &q, filters[i].selection, &groups)) != 0)
             return error;
         count += groups->cObjects;
+        *ret_end = groups->ullRevision + 1;
         buffer_append(&pairs, groups->pTexts, groups->cbTexts);
     }
     if (buffer_failed(&pairs) ||
@@ -126,15 +131,22 @@ static uint32_t renew_names_locked(struct port_names *n, struct notify_port *p,
                                    const struct port_registration *filters, size_t count)
 {
     struct event_names present = {.types = n->table.types};
+    struct session *s = n->cluster->session;
+    uint64_t end = 0;
     pthread_mutex_unlock(&p->lock);
-    const uint32_t error = read_event_names(n->cluster, n->whole_types, filters, count, &present);
+    const uint32_t error =
+        read_event_names(n->cluster, n->whole_types, filters, count, &present, &end);
+    if (error == 0) /* the feed must have the changes that have led to the answer */
+        session_catch_up(s, session_generation(s));
     pthread_mutex_lock(&p->lock);
     event_names_fini(error == 0 ? &n->table : &present);
     if (error == 0) {
         n->table = present;
         n->has_missed = false;
         n->partial_types = present.types & ~n->whole_types;
-        n->seen_ahead = n->lookups = 0;
+        n->lookups = 0;
+        n->read_end = end;
+        n->undone_end = n->traced_end = 0;
     }
     return error;
 }
@@ -159,6 +171,9 @@ uint32_t port_names_attach_locked(struct port_names *n, struct notify_port *p,
                                   bool begins_later)
 {
     static const struct port_source_methods methods = {.next = on_port_wants_change};
+    if (p->state != NOTIFY_BOUND)
+        return ERR_INVALID_HANDLE;
+    const uint64_t position = p->port->revision;
     handle_ref(&cluster->handle);
     n->cluster = cluster;
     n->source.methods = &methods;
@@ -178,8 +193,14 @@ uint32_t port_names_attach_locked(struct port_names *n, struct notify_port *p,
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
         if (event_names_need_kind(&n->table, kind))
             filter_add_kind(n->naming_kinds, kind);
+    uint64_t traced[PORT_KIND_WORDS];
+    memcpy(traced, n->naming_kinds, sizeof(traced));
+    if (n->table.types & ~n->whole_types & 1u << OBJECT_GROUP)
+        filter_add_kind(traced, CHANGE_GROUP_RESOURCE_GAINED); /* it spares a question */
+    if (port_trace_kinds(p->port, traced) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
     const uint32_t error = renew_names_locked(n, p, filters, begins_later ? 0 : count);
-    n->has_missed = begins_later;
+    n->has_missed = begins_later || n->read_end < position; /* the node may be behind the port */
     return begins_later ? 0 : error;
 }
 
@@ -204,41 +225,6 @@ static enum object_type find_unknown_id(const struct port_names *n, const struct
                 return type;
     }
     return buffer_failed(ret) ? type : OBJECT_NONE;
-}
-
-/* The first change of an unknown object has the name that it has had until then. */
-static int learn_former_name(struct port_names *n, const struct change *c)
-{
-    _cleanup_(former_object_fini) struct former_object former = {0};
-    if (!(n->partial_types & 1u << event_object_type(c)) ||
-        !event_names_lack(&n->table, c->object_id))
-        return 0;
-    const int r = former_object_init(&former, c);
-    return r < 0 ? r : event_names_add(&n->table, c->object_id, former.name);
-}
-
-/* Learns from the feed's changes from this revision on, if it still has them. Returns false without
- * memory. */
-static bool look_ahead_locked(struct port_names *n, const struct notify_port *p, uint64_t from)
-{
-    _cleanup_(buffer_fini) struct buffer chunk = {0};
-    uint64_t kinds[PORT_KIND_WORDS];
-    struct feed_cursor cursor;
-    struct change c;
-    enum feed_result result;
-    if (p->state != NOTIFY_BOUND ||
-        feed_seek(p->reader.feed, MAX(from, n->seen_ahead), &cursor) < 0)
-        return true;
-    memcpy(kinds, n->naming_kinds, sizeof(kinds));
-    filter_add_kind(kinds, CHANGE_GROUP_RESOURCE_GAINED); /* it spares a question */
-    const uint64_t first = cursor.revision;
-    while ((result = feed_read(p->reader.feed, &cursor, kinds, AHEAD_CHUNK, &chunk)) == FEED_RECORD)
-        for (size_t at = 0; port_next_record(&chunk, &at, &c);)
-            if (c.revision >= first && filter_has_kind(kinds, c.kind) &&
-                learn_former_name(n, &c) == -ENOMEM)
-                return false;
-    n->seen_ahead = cursor.revision;
-    return result != FEED_NO_MEMORY;
 }
 
 /* A question to the service, which the port can leave behind. */
@@ -289,10 +275,9 @@ static uint32_t look_up_names(struct api_object *cluster, enum object_type type,
     return error;
 }
 
-/* Asks for an id of the transaction that begins with this revision. It releases the lock in the
- * meantime. Returns false without memory. */
+/* Asks for an id, and releases the lock in the meantime. Returns false without memory. */
 static bool ask_for_name_locked(struct port_names *n, struct notify_port *p, enum object_type type,
-                                const char *id, uint64_t transaction)
+                                const char *id)
 {
     _cleanup_free_ CLUSPORT_OBJECTS *found = NULL;
     const uint64_t generation = session_generation(n->cluster->session);
@@ -300,19 +285,55 @@ static bool ask_for_name_locked(struct port_names *n, struct notify_port *p, enu
     pthread_mutex_unlock(&p->lock);
     const uint32_t error = look_up_names(n->cluster, type, reads_all ? "" : id, &found);
     pthread_mutex_lock(&p->lock);
-    if (error == ERR_NOT_ENOUGH_MEMORY || !look_ahead_locked(n, p, transaction))
+    if (error == ERR_NOT_ENOUGH_MEMORY)
         return false;
     if (error != 0) {
         n->silent_generation = generation;
         n->silent_until_ms = clock_now_ms(CLOCK_MONOTONIC) + SESSION_RETRY_MS;
         return true;
     }
+    n->read_end = MAX(n->read_end, found->ullRevision + 1);
     for (size_t i = 0; i < found->cObjects; i++)
         if (event_names_add(&n->table, found->ppszParts[2 * i], found->ppszParts[2 * i + 1]) < 0)
             return false;
     if (reads_all)
         n->partial_types &= ~(1u << type);
     return event_names_add(&n->table, id, "") == 0;
+}
+
+/* ---- the names at the position ---- */
+
+static bool names_other_objects(const struct change *c)
+{
+    return *c->node_id || event_object_type(c) == OBJECT_RESOURCE ||
+           event_type_of_ids(c->kind) != OBJECT_NONE;
+}
+
+/* Returns the revision up to which the port must read ahead for this change, or 0. */
+static uint64_t end_of_needed_trace(const struct port_names *n, const struct notify_port *p,
+                                    const struct change *c, bool has_unknown_id)
+{
+    const uint64_t position = p->port->revision;
+    uint64_t end = n->read_end;
+    if (has_unknown_id && n->undone_end <= position) /* the service may not answer */
+        end = MAX(end, port_reader_end(&p->reader));
+    return end > MAX(position, n->undone_end) && names_other_objects(c) ? end : 0;
+}
+
+static int on_former_name(void *context, enum object_type type, const char *id, const char *name)
+{
+    struct event_names *table = context;
+    return table->types & 1u << type ? event_names_set(table, id, name) : 0;
+}
+
+/* The next peek learns again from the change at the position. Returns false without memory. */
+static bool take_former_names(struct port_names *n, const struct notify_port *p)
+{
+    if (port_tell_former_names(p->port, on_former_name, &n->table) < 0)
+        return false;
+    n->undone_end = n->traced_end;
+    n->traced_end = 0;
+    return true;
 }
 
 /* ---- what an event lacks ---- */
@@ -330,36 +351,61 @@ static bool may_ask_service(const struct port_names *n)
                                clock_now_ms(CLOCK_MONOTONIC) >= n->silent_until_ms);
 }
 
-/* The port's own events do not wait for names, because they may say that the service is silent. */
-bool port_names_lack(struct port_names *n, const struct notify_port *p, const struct change *c)
+enum name_step { NAMES_ARE_KNOWN, RENEW_NAMES, TRACE_NAMES, TAKE_TRACED_NAMES, ASK_FOR_NAME };
+
+struct name_need {
+    uint64_t end;          /* for TRACE_NAMES */
+    enum object_type type; /* for ASK_FOR_NAME, with the id */
+    struct buffer id;
+};
+
+static void name_need_fini(struct name_need *need)
 {
-    if (c->kind == CHANGE_NONE || (!n->has_missed && !n->partial_types))
-        return false;
+    buffer_fini(&need->id);
+}
+
+/* The port's own events do not wait for names, because they may say that the service is silent. */
+static enum name_step next_name_step(const struct port_names *n, const struct notify_port *p,
+                                     const struct change *c, struct name_need *ret)
+{
+    if (c->kind == CHANGE_NONE || !port_may_trace(p->port))
+        return NAMES_ARE_KNOWN;
     if (must_renew_names(n))
-        return true;
-    _cleanup_(buffer_fini) struct buffer id = {0};
-    if (find_unknown_id(n, c, &id) == OBJECT_NONE)
-        return false;
-    buffer_clear(&id);
-    return !look_ahead_locked(n, p, c->transaction) ||
-           (find_unknown_id(n, c, &id) != OBJECT_NONE && may_ask_service(n));
+        return RENEW_NAMES;
+    if (n->traced_end)
+        return TAKE_TRACED_NAMES;
+    ret->type = n->partial_types ? find_unknown_id(n, c, &ret->id) : OBJECT_NONE;
+    ret->end = end_of_needed_trace(n, p, c, ret->type != OBJECT_NONE);
+    if (ret->end)
+        return TRACE_NAMES;
+    return ret->type != OBJECT_NONE && may_ask_service(n) ? ASK_FOR_NAME : NAMES_ARE_KNOWN;
+}
+
+bool port_names_lack(const struct port_names *n, const struct notify_port *p,
+                     const struct change *c)
+{
+    _cleanup_(name_need_fini) struct name_need need = {0};
+    return next_name_step(n, p, c, &need) != NAMES_ARE_KNOWN;
 }
 
 uint32_t port_names_fetch_locked(struct port_names *n, struct notify_port *p,
                                  const struct change *c)
 {
-    _cleanup_(buffer_fini) struct buffer id = {0};
-    const enum object_type type = find_unknown_id(n, c, &id);
-    const uint64_t transaction = c->transaction;
+    _cleanup_(name_need_fini) struct name_need need = {0};
+    const enum name_step step = next_name_step(n, p, c, &need);
+    bool has_memory = step != TAKE_TRACED_NAMES || take_former_names(n, p);
+    if (step == TRACE_NAMES) {
+        n->traced_end = need.end;
+        port_trace_until(p->port, need.end);
+    }
     notify_port_unlock(p, false);
     pthread_mutex_lock(&p->lock);
-    if (must_renew_names(n)) {
+    if (step == RENEW_NAMES) {
         n->asked_generation = session_generation(n->cluster->session);
         renew_names_locked(n, p, NULL, 0); /* after a failure old names are better than no event */
-    } else if (type != OBJECT_NONE &&
-               (buffer_failed(&id) ||
-                !ask_for_name_locked(n, p, type, (const char *)id.data, transaction))) {
-        return ERR_NOT_ENOUGH_MEMORY;
+    } else if (step == ASK_FOR_NAME) {
+        has_memory = !buffer_failed(&need.id) &&
+                     ask_for_name_locked(n, p, need.type, (const char *)need.id.data);
     }
-    return 0;
+    return has_memory ? 0 : ERR_NOT_ENOUGH_MEMORY;
 }

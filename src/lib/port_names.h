@@ -18,9 +18,12 @@ struct port_names {
     bool has_missed;           /* changes of names may have been missed */
     uint64_t asked_generation; /* the connection that was asked for them since then */
 
+    uint64_t read_end;   /* the service's names have the changes before this revision */
+    uint64_t undone_end; /* the changes from the position until before this one are taken back */
+    uint64_t traced_end; /* the port reads ahead to here for the names, or 0 */
+
     uint32_t partial_types; /* the table lacks objects of these types */
     unsigned lookups;       /* questions for one object */
-    uint64_t seen_ahead;    /* the feed was searched for names up to this revision */
     uint64_t silent_generation;
     int64_t silent_until_ms; /* that connection has not answered, and is not asked until then */
 };
@@ -33,9 +36,10 @@ uint32_t port_names_attach_locked(struct port_names *n, struct notify_port *p,
                                   bool begins_later);
 void port_names_fini(struct port_names *n);
 
-/* Takes the names for a peeked change from the feed. Returns whether port_names_fetch_locked() must
- * come before the change is written. The port is locked. */
-bool port_names_lack(struct port_names *n, const struct notify_port *p, const struct change *c);
+/* Returns whether port_names_fetch_locked() must come before a peeked change is written. The port
+ * is locked. */
+bool port_names_lack(const struct port_names *n, const struct notify_port *p,
+                     const struct change *c);
 /* Takes a step to get these names. It begins with the peeked change and ends that peek, as
  * notify_port_unlock() does, but returns with the lock. Returns 0 or ERROR_NOT_ENOUGH_MEMORY. */
 uint32_t port_names_fetch_locked(struct port_names *n, struct notify_port *p,

@@ -15,6 +15,8 @@ static void port_advance(struct port *p, uint64_t next)
     port_set_revision(p, next);
     if (p->closed_count > 0)
         port_remove_ended(p);
+    if (p->trace && p->trace->end > 0 && next > p->trace->end)
+        port_forget_trace(p);
 }
 
 static void port_set_lost(struct port *p, uint64_t next)
@@ -24,7 +26,7 @@ static void port_set_lost(struct port *p, uint64_t next)
     p->lost_last = next - 1;
     p->lost += next - p->revision;
     p->has_gap = true;
-    p->lacks_groups = p->selecting && p->selecting->has_groups;
+    p->lacks_groups = p->trace && p->trace->has_groups;
     port_set_revision(p, next);
 }
 
@@ -249,7 +251,7 @@ static int port_derive_values(struct port *p, const struct change *c, const char
  * before any of them has got the change. Returns 0 or -errno. */
 static int port_judge_change(struct port *p, const struct change *c)
 {
-    if (p->selecting->judged == c->revision)
+    if (p->trace->judged == c->revision)
         return 0;
     _cleanup_(former_object_fini) struct former_object former = {0};
     int result = former_object_init(&former, c);
@@ -261,9 +263,7 @@ static int port_judge_change(struct port *p, const struct change *c)
                          ? VERDICT_OUTSIDE
                          : (enum port_verdict)result;
     }
-    p->selecting->judged = c->revision;
-    if (p->selecting->trace.end > 0 && c->revision >= p->selecting->trace.end)
-        port_forget_trace(p);
+    p->trace->judged = c->revision;
     return MIN(result, 0);
 }
 
@@ -305,7 +305,7 @@ static bool peek_change(struct port *p, const void *record, size_t size,
     const int r = change_decode(record, size, &ret->change);
     const bool has_key = r == 0 && parameters_path(&ret->change, path);
     if (r < 0 || (has_key && port_derive_values(p, &ret->change, path) < 0) ||
-        (p->selecting && port_judge_change(p, &ret->change) < 0)) {
+        (p->has_selection && port_judge_change(p, &ret->change) < 0)) {
         port_set_lost(p, revision + 1);
         return false;
     }
@@ -329,7 +329,7 @@ static enum port_result peek_in_order(struct port *p, struct port_source *s,
                                       struct port_notification *ret, bool *ret_is_at_end)
 {
     if (p->snapshot.size > 0) {
-        if (p->lacks_groups)
+        if (p->lacks_groups || port_is_tracing(p))
             return PORT_UNAVAILABLE;
         if (peek_initial(p, ret))
             return PORT_NOTIFICATION;
@@ -345,7 +345,7 @@ static enum port_result peek_in_order(struct port *p, struct port_source *s,
         if (p->pending_count > 0 && p->next_registration == 0 &&
             peek_synthetic(p, p->revision, SYNTHETIC_ALL, ret))
             return PORT_NOTIFICATION;
-        if (p->lacks_groups)
+        if (p->lacks_groups || port_is_tracing(p))
             return PORT_UNAVAILABLE;
         switch (s->methods->next(s, p->revision, p->read_kinds, &record, &size, &next)) {
         case SOURCE_RECORD:

@@ -49,9 +49,8 @@ void port_destroy(struct port *p)
     free(p->cluster_name);
     buffer_fini(&p->snapshot);
     buffer_fini(&p->values);
-    if (p->selecting)
-        port_forget_trace(p);
-    free(p->selecting);
+    port_forget_trace(p);
+    free(p->trace);
     free(p);
 }
 
@@ -95,8 +94,9 @@ static void port_add_kinds(struct port *p, size_t first)
         }
         if (r->selected) {
             selected_add_kinds(r->selected, p->read_kinds);
-            p->selecting->has_groups |= r->selected->groups != NULL;
-            p->lacks_groups = p->selecting->has_groups;
+            p->has_selection = true;
+            p->trace->has_groups |= r->selected->groups != NULL;
+            p->lacks_groups = p->trace->has_groups;
         }
         p->wanted_currency |= r->currency;
         /* Such a port must keep up with the changes that it skips, or they would overrun it. */
@@ -130,14 +130,17 @@ static void toggle_quorum_events(struct port *p, size_t first)
 
 int port_add(struct port *p, const struct port_registration *registrations, size_t count)
 {
+    uint64_t group_kinds[PORT_KIND_WORDS] = {};
     size_t first = p->registration_count;
     int r = 0;
 
     if (!ARRAY_RESERVE(p->registrations, p->registration_capacity, first + count))
         return -ENOMEM;
     for (size_t i = 0; i < count; i++)
-        if (registrations[i].selection && !p->selecting &&
-            !(p->selecting = calloc(1, sizeof(*p->selecting))))
+        if (selection_has_groups(registrations[i].selection))
+            selected_add_group_kinds(group_kinds);
+    for (size_t i = 0; i < count; i++)
+        if (registrations[i].selection && port_trace_kinds(p, group_kinds) < 0)
             return -ENOMEM;
     for (size_t i = 0; i < count && r == 0; i++) {
         r = registration_create(&registrations[i], p->version,
@@ -351,8 +354,6 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     for (size_t i = 0; i < p->registration_count; i++) {
         struct registration *r = p->registrations[i];
         r->from = next_revision;
-        if (r->selected) /* in this history its groups may never have had their names */
-            selected_forget_groups(r->selected);
         if (r->until < PORT_UNRESOLVED)
             r->until = next_revision;
     }
@@ -365,9 +366,9 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     p->new_history = true;
     p->has_gap = true;
     p->is_cut_off = false;
-    if (p->selecting) {
-        p->selecting->judged = 0;
-        p->lacks_groups = p->selecting->has_groups;
+    if (p->trace) {
+        p->trace->judged = 0;
+        p->lacks_groups = p->trace->has_groups;
         port_forget_trace(p);
     }
     port_set_revision(p, next_revision);

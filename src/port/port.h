@@ -61,6 +61,18 @@ enum port_currency { PORT_CURRENT = 1, PORT_STALE = 2 };
 /* A verdict says what a change means to the selection of a registration. */
 enum port_verdict { VERDICT_INSIDE, VERDICT_OUTSIDE, VERDICT_ENTERED, VERDICT_LEFT };
 
+/* What a port needs to know the objects of its position: see trace.c. */
+struct port_trace {
+    uint64_t kinds[PORT_KIND_WORDS];
+    struct buffer names; /* for those changes before `next`: their object's name until then */
+    uint64_t next, end;
+    bool has_hole;        /* the source has lost changes on the way to `end` */
+    struct buffer groups; /* the selected groups before `groups_end`, unless that is 0 */
+    uint64_t groups_end;
+    bool has_groups; /* a selection has that list */
+    uint64_t judged; /* revision of the change whose verdicts the registrations have */
+};
+
 struct port {
     enum port_version version;
     bool report_lost; /* reports a lost range even if no registration asks for it */
@@ -92,6 +104,7 @@ struct port {
     bool quorum_lost;       /* the last value of port_set_quorum() */
     bool is_cut_off;        /* the connection was given up, and is not restored yet */
     bool lacks_groups;      /* the selected groups at `revision` are unknown, so no record comes */
+    bool has_selection;     /* a registration has one */
 
     unsigned wanted_currency; /* bits of port_currency of all registrations */
     enum port_currency told;  /* the last of these events, or 0 */
@@ -117,7 +130,7 @@ struct port {
     uint8_t peeked_event;
     enum port_currency peeked_currency;
 
-    struct port_selecting *selecting; /* NULL unless a registration has a selection */
+    struct port_trace *trace; /* NULL unless the port has a selection or a format */
 
     char *cluster_name;       /* the name in RECONNECT and CLUSTER_STATE */
     uint64_t delivered, lost; /* numbers of notifications and of lost changes */
@@ -167,16 +180,37 @@ void port_set_snapshot(struct port *p, struct buffer *records);
  * nothing then. */
 void port_start_over(struct port *p, uint64_t next_revision);
 
-/* ---- trace.c: while a port `lacks_groups`, its owner finds them with these functions ---- */
+/* ---- trace.c: the names that objects had at the port's position ---- */
 
-/* Returns whether port_set_groups() must come next. */
+/* Makes the port keep what changes of these kinds say of names. It must come before any reading
+ * ahead. Returns 0 or -ENOMEM. */
+int port_trace_kinds(struct port *p, const uint64_t *kinds);
+/* Returns false while a change is half delivered, because its record must stay in the source. */
+bool port_may_trace(const struct port *p);
+/* Makes the port deliver no further change until port_read_ahead() has got to `end`. */
+void port_trace_until(struct port *p, uint64_t end);
+/* Reads up to there, or to the source's end. Returns -EAGAIN if the source must be asked again, or
+ * -ENOMEM. Otherwise the source must go back to the position, and 1 says that it has lost changes.
+ * It must then forget the records that it has had for the port, whose names may be wrong. */
+int port_read_ahead(struct port *p, struct port_source *s);
+
+static inline bool port_is_tracing(const struct port *p)
+{
+    return p->trace && p->trace->end > p->revision && p->trace->end > p->trace->next;
+}
+
+typedef int port_name_callback(void *context, enum object_type type, const char *id,
+                               const char *name);
+/* Tells the names at the position, of the objects with a change ahead. Both return 0 or -ENOMEM. */
+int port_tell_former_names(const struct port *p, port_name_callback *tell, void *context);
+
+/* While a port `lacks_groups`, this returns whether port_set_groups() must come next. */
 bool port_needs_groups(const struct port *p);
 /* Copies the groups from a snapshot, which must have at least the selected ones, and must not be
- * older than the port's position. Returns 0 or -ENOMEM. */
+ * older than the port's position. The port must then read ahead. Returns 0 or -ENOMEM. */
 int port_set_groups(struct port *p, const struct buffer *records, uint64_t next_revision);
-/* Reads the source up to that snapshot. Afterwards the port has its groups, needs a new snapshot,
- * or waits for the source. Returns whether the source must now go back to the port's position. */
-bool port_trace_groups(struct port *p, struct port_source *s);
+/* After that, gives the registrations their groups at the position. Returns 0 or -ENOMEM. */
+int port_find_groups(struct port *p);
 /* Decodes the next readable record from offset *at on, and moves *at behind it. */
 bool port_next_record(const struct buffer *records, size_t *at, struct change *ret);
 
@@ -196,7 +230,8 @@ void port_handle_closed_disconnected(struct port *p, uint64_t owner, int64_t clo
  * that no change is missing. */
 void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_revision,
                          uint64_t next_revision);
-/* Returns whether a HANDLE_CLOSE of this closed handle is undelivered. */
+/* Returns whether any HANDLE_CLOSE is undelivered, if the port has a registration of this handle or
+ * of one that was opened through it. */
 bool port_owes_close(const struct port *p, uint64_t owner);
 /* Makes port_cut_closes() apply to the registrations of all handles that are closed by now. */
 void port_limit_closes(struct port *p);

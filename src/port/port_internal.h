@@ -52,16 +52,7 @@
  * get a report of a loss stays. */
 void port_remove_ended(struct port *p);
 
-struct port_selecting {
-    bool has_groups; /* a selection has that list */
-    uint64_t judged; /* revision of the change whose verdicts the registrations have */
-    struct port_trace {
-        struct buffer groups, changes; /* the groups at `end`, and their changes before `next` */
-        uint64_t next, end;
-    } trace;
-};
-
-void port_forget_trace(struct port *p); /* the port must have `selecting` */
+void port_forget_trace(struct port *p);
 
 /* Makes `revision` the position, with nothing of its change delivered. */
 static inline void port_set_revision(struct port *p, uint64_t revision)

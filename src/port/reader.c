@@ -163,10 +163,9 @@ void port_reader_init(struct port_reader *r, struct feed *feed, size_t max_chunk
 
 void port_reader_fini(struct port_reader *r)
 {
-    port_reader_drop_chunk(r);
+    port_reader_end_detour(r, false);
     feed_unref(r->feed);
     r->feed = NULL;
-    r->state = FETCH_NONE;
 }
 
 bool port_reader_fetched(struct port_reader *r, uint32_t number, uint32_t error,
@@ -193,11 +192,42 @@ void port_reader_retry(struct port_reader *r)
     r->error = 0;
 }
 
-void port_reader_rewind(struct port_reader *r)
+static void port_reader_rewind(struct port_reader *r)
 {
     port_reader_drop_chunk(r);
     r->state = FETCH_NONE;
     r->continuation = 0;
+}
+
+void port_reader_begin_detour(struct port_reader *r)
+{
+    if (r->aside.is_set)
+        return;
+    r->aside = (struct port_chunk_aside){.is_set = true,
+                                         .is_held = r->state == FETCH_HELD,
+                                         .records = r->records,
+                                         .at = r->at,
+                                         .next = r->next,
+                                         .first_kept = r->first_kept,
+                                         .continuation = r->continuation};
+    r->records = (struct buffer){0};
+    port_reader_rewind(r);
+}
+
+void port_reader_end_detour(struct port_reader *r, bool keeps_chunk)
+{
+    port_reader_rewind(r);
+    if (keeps_chunk) {
+        r->state = r->aside.is_held ? FETCH_HELD : FETCH_NONE;
+        r->records = r->aside.records;
+        r->at = r->aside.at;
+        r->next = r->aside.next;
+        r->first_kept = r->aside.first_kept;
+        r->continuation = r->aside.continuation;
+    } else {
+        buffer_fini(&r->aside.records);
+    }
+    r->aside = (struct port_chunk_aside){0};
 }
 
 uint64_t port_reader_end(const struct port_reader *r)
@@ -217,7 +247,7 @@ void port_reader_set_feed(struct port_reader *r, struct feed *feed)
 
 void port_reader_begin_history(struct port_reader *r, struct feed *feed)
 {
-    port_reader_rewind(r);
+    port_reader_end_detour(r, false);
     port_reader_set_feed(r, feed);
     r->expected = 0;
     r->is_paused = false;

@@ -40,6 +40,13 @@ struct port_reader {
     uint64_t next; /* revision after the examined records */
     /* These are set with FETCH_HELD. */
     uint64_t fetched_from, first_kept;
+    /* During a detour this is the port's own chunk, with the fields above that belong to it. */
+    struct port_chunk_aside {
+        bool is_set, is_held;
+        struct buffer records;
+        size_t at;
+        uint64_t next, first_kept, continuation;
+    } aside;
 };
 
 #define PORT_READER_JOURNAL_CHUNK (256u << 10) /* bytes to fetch at a time */
@@ -55,8 +62,10 @@ bool port_reader_fetched(struct port_reader *r, uint32_t number, uint32_t error,
                          struct buffer *records, uint64_t first_kept);
 /* Forgets a failed or unanswered fetch, so that the next port_peek() fetches again. */
 void port_reader_retry(struct port_reader *r);
-/* Drops the current chunk, so that earlier revisions or other kinds can be asked for. */
-void port_reader_rewind(struct port_reader *r);
+/* Puts the current chunk aside, unless it has done so, and can then be asked for other kinds. */
+void port_reader_begin_detour(struct port_reader *r);
+/* Goes back to that chunk, or drops it too. */
+void port_reader_end_detour(struct port_reader *r, bool keeps_chunk);
 /* Continues with another feed of the same history, perhaps of a node that is behind. The current
  * chunk stays. */
 void port_reader_set_feed(struct port_reader *r, struct feed *feed);

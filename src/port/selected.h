@@ -6,8 +6,8 @@
 #include "port/port.h"
 
 /* Applies the selection of one registration. A change has the name and type of its object, but only
- * the id of a resource's group. So the registration keeps the ids of the groups that have had a
- * selected name. trace.c finds the first ones, and the changes tell the rest. */
+ * the id of a resource's group. So the registration keeps the ids of the groups that have a
+ * selected name or id. trace.c finds the first ones, and the changes tell the rest. */
 struct selected {
     struct selection *selection;
     struct map *groups; /* has the ids as keys; NULL if the selection has no groups */
@@ -22,7 +22,9 @@ void selected_destroy(struct selected *s); /* accepts NULL */
 void selected_add_kinds(const struct selected *s, uint64_t *kinds);
 /* Adds the kinds that give a group its name, or take it. */
 void selected_add_group_kinds(uint64_t *kinds);
-/* Selects the group from now on, if it has a selected name or id. Returns 0 or -ENOMEM. */
+/* Returns whether changes of this kind include renames. */
+bool selected_may_rename(enum change_kind kind);
+/* Selects the group until its rename, if it has a selected name or id. Returns 0 or -ENOMEM. */
 int selected_offer_group(struct selected *s, const char *id, const char *name);
 void selected_forget_groups(struct selected *s);
 /* Returns whether the object of a record is selected now. */

@@ -6,24 +6,25 @@
 #include "port/port_internal.h"
 #include "port/selected.h"
 
-/* Finds the selected groups at a port's position: when it begins, and after each loss. The service
- * knows only the present names. So the port reads ahead to the present, and keeps the changes that
- * add, rename or delete a group. The first of them for a group tells what it was at the position,
- * and a group without any was what it is now.
+/* Finds the names that objects had at a port's position. A change names other objects only by their
+ * ids, and the service knows only the present names. So the port reads ahead to the present, and
+ * keeps the changes that add, rename or delete an object. The first of them for an object tells
+ * what it was at the position, and an object without any was what it is now.
+ *
+ * A selection needs that for its groups, when the port begins and after each loss. A format needs
+ * it for the names in its events.
  *
  * The records stay until the port has passed them. A port at the oldest end of the journal loses
  * more changes while it reads ahead, and would never get on if it had to begin again. */
 
 void port_forget_trace(struct port *p)
 {
-    buffer_fini(&p->selecting->trace.changes);
-    buffer_fini(&p->selecting->trace.groups);
-    p->selecting->trace = (struct port_trace){0};
-}
-
-bool port_needs_groups(const struct port *p)
-{
-    return p->lacks_groups && p->selecting->trace.end < p->revision;
+    if (!p->trace)
+        return;
+    buffer_fini(&p->trace->names);
+    buffer_fini(&p->trace->groups);
+    p->trace->next = p->trace->end = p->trace->groups_end = 0;
+    p->trace->has_hole = false;
 }
 
 bool port_next_record(const struct buffer *records, size_t *at, struct change *ret)
@@ -40,84 +41,146 @@ bool port_next_record(const struct buffer *records, size_t *at, struct change *r
     return false;
 }
 
-int port_set_groups(struct port *p, const struct buffer *records, uint64_t next_revision)
-{
-    struct change c;
-    int r = 0;
-    port_forget_trace(p);
-    for (size_t at = 0; r == 0 && port_next_record(records, &at, &c);)
-        if (c.kind == CHANGE_GROUP_ADDED)
-            r = change_encode(&c, &p->selecting->trace.groups);
-    p->selecting->trace.end = r == 0 ? next_revision : 0;
-    return r;
-}
+/* ---- reading ahead ---- */
 
-/* Offers a group to all registrations, unless an earlier record has told what it was. */
-static int offer_traced_group(struct port *p, const struct change *c, struct map *told)
+int port_trace_kinds(struct port *p, const uint64_t *kinds)
 {
-    _cleanup_(former_object_fini) struct former_object former = {0};
-    int r = former_object_init(&former, c);
-    if (r == 0)
-        r = map_put(told, c->object_id, p);
-    if (r < 0 || (c->kind == CHANGE_GROUP_ADDED && !c->initial))
-        return r == -ENOMEM ? r : 0;
-    for (size_t i = 0; i < p->registration_count && r == 0; i++)
-        if (p->registrations[i]->selected)
-            r = selected_offer_group(p->registrations[i]->selected, c->object_id, former.name);
-    return r;
-}
-
-static int offer_traced_groups(struct port *p, const struct buffer *records, struct map *told)
-{
-    struct change c;
-    for (size_t at = 0; port_next_record(records, &at, &c);)
-        if ((c.initial || c.revision >= p->revision) && offer_traced_group(p, &c, told) < 0)
-            return -ENOMEM;
+    if (!p->trace && !(p->trace = calloc(1, sizeof(*p->trace))))
+        return -ENOMEM;
+    for (size_t i = 0; i < PORT_KIND_WORDS; i++)
+        p->trace->kinds[i] |= kinds[i];
     return 0;
 }
 
-/* Returns 0, -ENOMEM, -EAGAIN if the source must be asked again, or -ESTALE if it ends too early. A
- * range that is lost here is lost for the port too, which reports that when it gets there. */
-static int read_ahead(struct port *p, struct port_source *s)
+bool port_may_trace(const struct port *p)
 {
-    struct port_trace *t = &p->selecting->trace;
-    uint64_t kinds[PORT_KIND_WORDS] = {0};
-    selected_add_group_kinds(kinds);
+    return p->next_registration == 0 || p->snapshot.size > 0;
+}
+
+void port_trace_until(struct port *p, uint64_t end)
+{
+    p->trace->end = MAX(p->trace->end, end);
+}
+
+/* Keeps what a change says of its object's name before it. Returns 0 or -ENOMEM. */
+static int keep_former_name(struct port_trace *t, const void *record, size_t size)
+{
+    _cleanup_(former_object_fini) struct former_object former = {0};
+    struct change c;
+    int r = change_decode(record, size, &c);
+    if (r == 0)
+        r = former_object_init(&former, &c);
+    if (r < 0) /* the port will report an unreadable record as lost */
+        return r == -ENOMEM ? r : 0;
+    if (selected_may_rename(c.kind) && former.name == c.name)
+        return 0;
+    t->names.failed = false; /* this may be another attempt */
+    return change_encode(&(struct change){.kind = c.kind,
+                                          .revision = c.revision,
+                                          .transaction = c.transaction,
+                                          .object_id = c.object_id,
+                                          .name = former.name},
+                         &t->names);
+}
+
+int port_read_ahead(struct port *p, struct port_source *s)
+{
+    struct port_trace *t = p->trace;
 
     for (t->next = MAX(t->next, p->revision); t->next < t->end;) {
         const void *record = NULL;
         size_t size = 0;
         uint64_t next = t->next;
         const enum port_source_result found =
-            s->methods->next(s, t->next, kinds, &record, &size, &next);
+            s->methods->next(s, t->next, t->kinds, &record, &size, &next);
         if (found == SOURCE_PENDING || found == SOURCE_ERROR)
             return -EAGAIN;
         if (found == SOURCE_RECORD) {
             next = change_peek_revision(record) + 1;
-            if (buffer_append(&t->changes, record, size) < 0)
+            if (keep_former_name(t, record, size) < 0)
                 return -ENOMEM;
         }
+        t->has_hole |= found == SOURCE_LOST;
         t->next = MAX(t->next, next);
-        if ((found == SOURCE_EMPTY || found == SOURCE_BEHIND) && t->next < t->end)
-            return -ESTALE;
+        if (found == SOURCE_EMPTY || found == SOURCE_BEHIND)
+            t->end = MIN(t->end, t->next);
+    }
+    if (t->groups_end > t->next) /* they are of a node that was ahead of the source */
+        t->groups_end = 0;
+    const bool had_hole = t->has_hole;
+    t->has_hole = false;
+    return had_hole;
+}
+
+/* ---- names ---- */
+
+/* Tells the name of each object that is not in `told` yet, and has existed at the position. */
+static int tell_names(const struct port *p, const struct buffer *records, struct map *told,
+                      port_name_callback *tell, void *context)
+{
+    struct change c;
+    for (size_t at = 0; port_next_record(records, &at, &c);) {
+        if (!c.initial && c.revision < p->revision)
+            continue;
+        const enum object_type type = change_kind_info(c.kind)->object;
+        int r = map_put(told, c.object_id, told);
+        if (r == 0 && (c.initial || c.kind != snapshot_object_kind(type)))
+            r = tell(context, type, c.object_id, c.name);
+        if (r == -ENOMEM)
+            return r;
     }
     return 0;
 }
 
-bool port_trace_groups(struct port *p, struct port_source *s)
+int port_tell_former_names(const struct port *p, port_name_callback *tell, void *context)
 {
-    PRE(p->lacks_groups && !port_needs_groups(p));
-    const bool has_to_read = MAX(p->selecting->trace.next, p->revision) < p->selecting->trace.end;
-    int r = read_ahead(p, s);
-    if (r == -EAGAIN)
-        return false;
     _cleanup_(map_destroyp) struct map *told = map_create();
+    return told ? tell_names(p, &p->trace->names, told, tell, context) : -ENOMEM;
+}
+
+/* ---- the selected groups ---- */
+
+bool port_needs_groups(const struct port *p)
+{
+    return p->lacks_groups && p->trace->groups_end < p->revision;
+}
+
+int port_set_groups(struct port *p, const struct buffer *records, uint64_t next_revision)
+{
+    struct change c;
+    int r = 0;
+    buffer_fini(&p->trace->groups);
+    for (size_t at = 0; r == 0 && port_next_record(records, &at, &c);)
+        if (c.kind == CHANGE_GROUP_ADDED)
+            r = change_encode(&c, &p->trace->groups);
+    p->trace->groups_end = r == 0 ? next_revision : 0;
+    port_trace_until(p, p->trace->groups_end);
+    return r;
+}
+
+static int on_name_at_position(void *context, enum object_type type, const char *id,
+                               const char *name)
+{
+    struct port *p = context;
+    int r = 0;
+    for (size_t i = 0; type == OBJECT_GROUP && i < p->registration_count && r == 0; i++)
+        if (p->registrations[i]->selected)
+            r = selected_offer_group(p->registrations[i]->selected, id, name);
+    return r;
+}
+
+int port_find_groups(struct port *p)
+{
+    PRE(p->lacks_groups && !port_needs_groups(p) && !port_is_tracing(p));
+    _cleanup_(map_destroyp) struct map *told = map_create();
+    for (size_t i = 0; i < p->registration_count; i++)
+        if (p->registrations[i]->selected)
+            selected_forget_groups(p->registrations[i]->selected);
+    int r = told ? tell_names(p, &p->trace->names, told, on_name_at_position, p) : -ENOMEM;
     if (r == 0)
-        r = told ? offer_traced_groups(p, &p->selecting->trace.changes, told) : -ENOMEM;
-    if (r == 0)
-        r = offer_traced_groups(p, &p->selecting->trace.groups, told);
+        r = tell_names(p, &p->trace->groups, told, on_name_at_position, p);
     p->lacks_groups = r < 0;
-    if (r < 0 || p->selecting->trace.end == p->revision)
+    if (r == 0 && p->trace->end <= p->revision)
         port_forget_trace(p);
-    return has_to_read;
+    return r;
 }

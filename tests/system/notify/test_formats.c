@@ -55,6 +55,7 @@ static void test_names_are_read_again_after_a_loss(void **state)
         assert_ok(ClusterRegSetValue(key, L"v", REG_BINARY, (const BYTE *)value, sizeof(value)));
     ClusterRegCloseKey(key);
     make_resource(group, L"r", L"Dummy");
+    assert_ok(SetClusterGroupName(group, L"third"));
     assert_has(expect_kind(port, "port.lost", NULL)->pszFormatted, "\"lost\":{\"first\":");
     assert_has(expect_kind(port, "resource.added", L"r")->pszFormatted, "\"group\":\"second\"");
 }
@@ -175,6 +176,35 @@ static void test_groups_that_the_port_has_not_heard_of(void **state)
     assert_string_equal(next_notification(text)->pszFormatted, "kept → target");
 }
 
+static void test_resumed_events_have_the_names_of_their_time(void **state)
+{
+    HGROUP shop = make_group(L"shop"), live = make_group(L"live"), next = make_group(L"next");
+    HRESOURCE web = make_resource(shop, L"web", L"Dummy"),
+              blue = make_resource(live, L"blue", L"Dummy");
+    CLUSPORT_OPTIONS options = {
+        .fSince = TRUE, .ullSince = last_revision(), .dwFormat = CLUSPORT_FORMAT_JSON};
+    const char *kinds = "resource.common-property,resource.deleted";
+    assert_ok(DeleteClusterResource(web));
+    assert_ok(DeleteClusterGroup(shop));
+    assert_ok(SetClusterResourceName(blue, L"navy"));
+    assert_ok(SetClusterGroupName(live, L"spare"));
+    assert_ok(SetClusterGroupName(next, L"live"));
+    assert_ok(SetClusterResourceName(blue, L"blue"));
+    assert_ok(SetClusterGroupName(live, L"next"));
+    for (int is_in_journal = 0; is_in_journal < 2; is_in_journal++) {
+        const HCHANGE ports[] = {watch_kinds(kinds, NULL, &options),
+                                 watch_selected(kinds, "resource", options),
+                                 watch_kinds(kinds, blue, &options)};
+        for (size_t i = 0; i < ARRAY_SIZE(ports); i++) {
+            if (i < 2)
+                expect_group(ports[i], "shop");
+            expect_group(ports[i], "live");
+            expect_group(ports[i], "spare");
+        }
+        service_restart(service);
+    }
+}
+
 static void test_events_do_not_wait_for_a_frozen_service(void **state)
 {
     skip_if_remote("the events need the service");
@@ -288,6 +318,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_one_object_costs_one_object, cluster_setup),
         OWN_CLUSTER_TEST(test_groups_of_stored_events, cluster_setup),
         OWN_CLUSTER_TEST(test_groups_that_the_port_has_not_heard_of, cluster_setup),
+        OWN_CLUSTER_TEST(test_resumed_events_have_the_names_of_their_time, cluster_setup),
         /* The abandoned question may still use the connection. */
         cmocka_unit_test_setup_teardown(test_events_do_not_wait_for_a_frozen_service, cluster_setup,
                                         cluster_teardown_in_use),

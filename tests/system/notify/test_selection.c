@@ -55,8 +55,8 @@ static void test_renames_and_moves(void **state)
     remove_resource(a);
 
     expect_word(by_name, "resource.common-property", L"c", "left");
-    expect_word(by_group, "resource.added", L"b", "");
-    expect_word(by_group, "resource.owner-group", L"c", "left");
+    expect_word(by_group, "group.common-property", L"shop", "left");
+    expect_word(groups, "group.common-property", L"shop", "left");
     expect_word(later, "group.common-property", L"shop", "entered");
     expect_word(later, "resource.owner-group", L"c", "left");
     expect_word(by_handle, "resource.deleted", L"c", "");
@@ -95,8 +95,8 @@ static void test_groups_at_a_stored_position(void **state)
     make_resource(next, L"early", DUMMY);
     remove_group(gone);
     assert_ok(SetClusterGroupName(next, L"web"));
-    assert_ok(SetClusterGroupName(next, L"old"));
     make_resource(next, L"second", DUMMY);
+    assert_ok(SetClusterGroupName(next, L"old"));
     const ULONGLONG behind_the_renames = last_revision();
     make_resource(next, L"third", DUMMY);
     pass_changes(LAP);
@@ -104,7 +104,6 @@ static void test_groups_at_a_stored_position(void **state)
     HCHANGE port = watch_selection("resource.added", GROUPS("web"), SINCE(since));
     expect_kind(port, "resource.added", L"first");
     expect_kind(port, "resource.added", L"second");
-    expect_kind(port, "resource.added", L"third");
     HCHANGE resumed = watch_selection("resource.added", GROUPS("web"), SINCE(behind_the_renames));
     make_resource(make_group(L"web"), L"fourth", DUMMY);
     expect_kind(port, "resource.added", L"fourth");
@@ -128,9 +127,10 @@ static void test_groups_behind_a_loss(void **state)
     expect_kind(port, "port.lost", NULL);
     assert_ok(ClusportGetFd(port, &fd));
     assert_true(is_readable(fd, EVENT_WAIT_MS));
-    expect_kind(port, "resource.added", L"a");
     expect_kind(port, "resource.added", L"b");
     service_restart(service);
+    make_resource(new, L"e", DUMMY);
+    assert_ok(SetClusterGroupName(old, L"web"));
     make_resource(old, L"d", DUMMY);
     expect_kind(port, "resource.added", L"d");
 }

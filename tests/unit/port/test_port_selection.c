@@ -156,7 +156,6 @@ static void append_snapshot(uint64_t revision, struct buffer *out)
 static struct wish {
     const char *objects[2], *groups[2], *types[2];
     uint64_t kinds[PORT_KIND_WORDS];
-    bool has_had_name[GROUPS];
 } wishes[2];
 
 static bool fits(const char *pattern, const char *name)
@@ -164,11 +163,10 @@ static bool fits(const char *pattern, const char *name)
     return !pattern || fnmatch(pattern, name, FNM_CASEFOLD) == 0;
 }
 
-static void see_world(const struct world *w)
+static bool has_group(const struct wish *wish, const struct world *w, unsigned g)
 {
-    for (struct wish *wish = wishes; wish < wishes + 2; wish++)
-        for (unsigned g = 0; g < GROUPS; g++)
-            wish->has_had_name[g] |= w->groups[g] && fits(wish->groups[0], w->groups[g]);
+    return w->groups[g] &&
+           (fits(wish->groups[0], w->groups[g]) || fits(wish->groups[0], id_of('g', g)));
 }
 
 static bool is_wished(const struct wish *wish, const struct world *w, enum object_type type,
@@ -180,8 +178,8 @@ static bool is_wished(const struct wish *wish, const struct world *w, enum objec
     if (!name || !fits(wish->objects[0], object))
         return false;
     if (type == OBJECT_GROUP)
-        return !wish->types[0] && wish->has_had_name[i];
-    return fits(wish->types[0], w->resources[i].type) && wish->has_had_name[w->resources[i].group];
+        return !wish->types[0] && has_group(wish, w, i);
+    return fits(wish->types[0], w->resources[i].type) && has_group(wish, w, w->resources[i].group);
 }
 
 static bool follows(const struct wish *wish, enum object_type type)
@@ -196,21 +194,20 @@ static bool follows(const struct wish *wish, enum object_type type)
 }
 
 /* Returns the word for a change, or NULL if the wish does not get it. */
-static const char *expected_word(const struct wish *before, const struct wish *wish,
-                                 uint64_t revision)
+static const char *expected_word(const struct wish *wish, uint64_t revision)
 {
     const struct world *w = &worlds[revision];
     const enum object_type type = change_kind_info(w->kind)->object;
     const unsigned i = w->object;
-    const bool was_in = is_wished(before, w - 1, type, i), is_in = is_wished(wish, w, type, i);
+    const bool was_in = is_wished(wish, w - 1, type, i), is_in = is_wished(wish, w, type, i);
     const char *kind = change_kind_info(w->kind)->json;
     if (strstr(kind, "added") || strstr(kind, "deleted"))
         return (was_in || is_in) && filter_has_kind(wish->kinds, w->kind) ? "" : NULL;
     if (was_in != is_in && follows(wish, type))
         return is_in ? "entered" : "left";
-    if (type == OBJECT_GROUP && wish->has_had_name[i] && !before->has_had_name[i] &&
+    if (type == OBJECT_GROUP && has_group(wish, w, i) != has_group(wish, w - 1, i) &&
         follows(wish, OBJECT_RESOURCE))
-        return "entered";
+        return has_group(wish, w, i) ? "entered" : "left";
     return is_in && filter_has_kind(wish->kinds, w->kind) ? "" : NULL;
 }
 
@@ -219,7 +216,7 @@ static const char *expected_word(const struct wish *before, const struct wish *w
 static void add_random_wishes(uint64_t from)
 {
     static const char *const objects[] = {NULL, NULL, "resource/web*", "resource/db", "group/*b*"};
-    static const char *const groups[] = {NULL, "web", "WEB*", "*o*"};
+    static const char *const groups[] = {NULL, "web", "WEB*", "*o*", "g1"};
     static const char *const wished_types[] = {NULL, NULL, "a"};
     static const enum change_kind kinds[] = {CHANGE_GROUP_ADDED,    CHANGE_GROUP_DELETED,
                                              CHANGE_GROUP_STATE,    COMMON(GROUP),
@@ -262,8 +259,9 @@ static enum port_result peek_with_groups(struct port_notification *ret)
         history.fails = random_one_in(&dice, 3);
         if (failing_allocation > 0)
             fail_allocation(failing_allocation++);
-        if (!port_needs_groups(port) || port_set_groups(port, &present, chosen + 1) == 0)
-            port_trace_groups(port, &history.source);
+        if ((!port_needs_groups(port) || port_set_groups(port, &present, chosen + 1) == 0) &&
+            port_read_ahead(port, &history.source) >= 0)
+            port_find_groups(port);
         allocation_has_failed();
         history.fails = false;
     }
@@ -280,11 +278,9 @@ static unsigned crossings;
 
 static void compare_change(uint64_t seed, uint64_t revision)
 {
-    const struct wish before[] = {wishes[0], wishes[1]};
     struct port_notification n;
-    see_world(&worlds[revision]);
     for (unsigned i = 0; i < 2; i++) {
-        const char *word = expected_word(&before[i], &wishes[i], revision);
+        const char *word = expected_word(&wishes[i], revision);
         if (!word)
             continue;
         for (int again = 0; again < 2; again++) {
@@ -305,7 +301,6 @@ static void compare_history(uint64_t seed)
     const uint64_t from = 1 + random_below(&dice, LENGTH);
     add_random_wishes(from);
     failing_allocation = random_one_in(&dice, 4);
-    see_world(&worlds[from - 1]);
     for (uint64_t revision = from; revision <= LENGTH; revision++) {
         compare_change(seed, revision);
         if (port->revision != revision + 1 || revision + 10 > LENGTH || !random_one_in(&dice, 5))
@@ -314,7 +309,6 @@ static void compare_history(uint64_t seed)
         CHECK(peek_with_groups(&n) == PORT_NOTIFICATION && n.lost_first == revision + 1);
         port_consume(port);
         revision = history.kept - 1;
-        see_world(&worlds[revision]);
     }
     CHECK(peek_with_groups(&n) == PORT_EMPTY);
 }
@@ -339,17 +333,13 @@ static void select_group_web(enum change_kind kind)
 
 static void an_incident_ends_after_the_deletion_of_its_group(_unused_ void **state)
 {
-    static const char *const last_names[] = {"web", "shop"};
     select_group_web(CHANGE_INCIDENT_ENDED);
     assert_int_equal(port_set_groups(port, &(struct buffer){0}, 1), 0);
-    assert_false(port_trace_groups(port, &history.source));
-    for (size_t i = 0; i < ARRAY_SIZE(last_names); i++) {
-        const char *name = last_names[i];
-        happen_as((struct change){.kind = CHANGE_GROUP_ADDED, .object_id = name, .name = "web"});
-        happen_as((struct change){.kind = CHANGE_GROUP_DELETED, .object_id = name, .name = name});
-        happen_as((struct change){.kind = CHANGE_INCIDENT_ENDED, .object_id = name, .name = name});
-        expect(0, 0, name);
-    }
+    assert_int_equal(port_find_groups(port), 0);
+    happen_as((struct change){.kind = CHANGE_GROUP_ADDED, .object_id = "g", .name = "web"});
+    happen_as((struct change){.kind = CHANGE_GROUP_DELETED, .object_id = "g", .name = "web"});
+    happen_as((struct change){.kind = CHANGE_INCIDENT_ENDED, .object_id = "g", .name = "web"});
+    expect(0, 0, "web");
 }
 
 /* A source that went back would drop the oldest changes that it has just got, again and again. */
@@ -358,11 +348,13 @@ static void a_port_reads_ahead_only_once_for_losses_in_a_row(_unused_ void **sta
     select_group_web(CHANGE_GROUP_STATE);
     happen_often(9, CHANGE_GROUP_STATE, "web");
     assert_int_equal(port_set_groups(port, &(struct buffer){0}, 10), 0);
-    assert_true(port_trace_groups(port, &history.source));
+    assert_int_equal(port_read_ahead(port, &history.source), 0);
+    assert_int_equal(port_find_groups(port), 0);
     history.kept = 3;
     assert_int_equal(peek().lost_last, 2);
     port_consume(port);
-    assert_false(port_trace_groups(port, &history.source));
+    assert_false(port_is_tracing(port));
+    assert_int_equal(port_find_groups(port), 0);
     assert_int_equal(peek().change.revision, 3);
 }
 
@@ -370,14 +362,14 @@ static void a_new_history_has_its_own_groups(_unused_ void **state)
 {
     select_group_web(CHANGE_GROUP_STATE);
     port_set_groups(port, &(struct buffer){0}, 1);
-    port_trace_groups(port, &history.source);
+    port_find_groups(port);
     happen_as((struct change){.kind = CHANGE_GROUP_ADDED, .object_id = "g", .name = "web"});
     expect_nothing();
     port_begin_history(port, 2);
     assert_true(peek().new_history);
     port_consume(port);
     port_set_groups(port, &(struct buffer){0}, 2);
-    port_trace_groups(port, &history.source);
+    port_find_groups(port);
     happen_as((struct change){.kind = CHANGE_GROUP_STATE, .object_id = "g", .name = "shop"});
     expect_nothing();
 }
@@ -389,9 +381,20 @@ static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ v
     happen(CHANGE_GROUP_STATE, "web");
     expect_unavailable();
     assert_int_equal(port_set_groups(port, &(struct buffer){0}, 5), 0);
-    assert_true(port_trace_groups(port, &history.source));
+    assert_int_equal(port_read_ahead(port, &history.source), 0);
     assert_true(port_needs_groups(port));
     expect_unavailable();
+}
+
+static void reading_ahead_tells_of_a_hole(_unused_ void **state)
+{
+    select_group_web(CHANGE_GROUP_STATE);
+    happen_often(9, CHANGE_GROUP_STATE, "web");
+    history.kept = 3;
+    port_trace_until(port, 5);
+    assert_int_equal(port_read_ahead(port, &history.source), 1);
+    port_trace_until(port, 10);
+    assert_int_equal(port_read_ahead(port, &history.source), 0);
 }
 
 int main(void)
@@ -402,6 +405,7 @@ int main(void)
         PORT_TEST(a_port_reads_ahead_only_once_for_losses_in_a_row),
         PORT_TEST(a_new_history_has_its_own_groups),
         PORT_TEST(groups_that_the_source_does_not_reach_are_asked_for_again),
+        PORT_TEST(reading_ahead_tells_of_a_hole),
     };
     return cmocka_run_group_tests_name("port selection", tests, NULL, NULL);
 }
