@@ -143,8 +143,8 @@ class OneMachine(CliTest):
         begin, _ = self.api.past(stream)
         self.assertEqual(begin[2]["warning"], "the selection matches nothing at present")
         self.do("resource move r --group b", "group rename b c", "resource move r --group a")
-        self.assertEqual([(e["kind"], e["group"], e["selection"]) for _, _, e in (self.api.next(stream), self.api.next(stream))],
-                         [("resource.owner-group", "b", "entered"), ("resource.owner-group", "a", "left")])
+        self.assertEqual([(e["kind"], e["name"], e["selection"]) for _, _, e in (self.api.next(stream), self.api.next(stream))],
+                         [("resource.owner-group", "r", "entered"), ("group.common-property", "c", "left")])
 
     def test_names_are_those_at_the_time_of_the_event(self):
         live = self.api.stream("filter=resource.added")

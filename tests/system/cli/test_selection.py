@@ -50,7 +50,8 @@ class Selection(CliTest):
         self.do("resource rename web-1 app", "resource move pg --group web", "group rename web shop", "resource move app --group db")
         for words, wanted in {
                 "--object resource/web-*": [("resource.common-property", "app", "left")],
-                "--group web": [("resource.owner-group", "pg", "entered"), ("resource.owner-group", "app", "left")],
+                "--group web": [("resource.owner-group", "pg", "entered"), ("group.common-property", "shop", "left")],
+                "--group " + self.lines("watch", "--initial", "--timeout", "0", "--group", "shop")[0]["id"]: [("resource.owner-group", "pg", "entered"), ("resource.owner-group", "app", "left")],
                 "--group shop": [("group.common-property", "shop", "entered"), ("resource.owner-group", "app", "left")]}.items():
             seen = self.history("--filter", "resource.state", *words.split(), since=since)
             self.assertEqual([(event["kind"], event["name"], event["selection"]) for event in seen], wanted, words)
