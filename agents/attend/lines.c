@@ -27,7 +27,7 @@ void lines_init(struct lines *l, int fd, bool is_logged)
 static void lines_keep(struct lines *l, const char *line, int64_t now_ms)
 {
     struct kept_line *kept = &l->recent[l->count++ % ARRAY_SIZE(l->recent)];
-    strcpy(kept->text, line);
+    memcpy(kept->text, line, strlen(line) + 1);
     kept->read_ms = now_ms;
 }
 
