@@ -160,7 +160,7 @@ class Python(CommandTest):
         self.cluster.create_resource("broken", group=self.group, type="Generic Application",
                                      properties={"CommandLine": "/no/such/program"})
         self.cluster.resources["broken"].set_common({"RestartAction": 0})
-        with self.assertRaisesRegex(clusport.Error, "broken' failed: .*/no/such/program"):
+        with self.assertRaisesRegex(clusport.Error, "broken' failed: .*program was not found"):
             self.cluster.resources["broken"].online(wait=True, timeout=30)
 
     def test_a_failure_has_fields(self):
