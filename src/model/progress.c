@@ -17,9 +17,13 @@ struct progress_search {
     struct map *lost; /* by the id of a visited object, the resource that keeps it down */
 };
 
-static bool is_state_unconfirmed(const struct progress_search *, const struct resource *r)
+/* Only the leader that has marked a resource as settling ends that. Its successor marks it anew,
+ * unless it is too old to know the mark. */
+static bool is_state_unconfirmed(const struct progress_search *s, const struct resource *r)
 {
-    return resource_status_bits(r) & STATUS_BEING_CHECKED;
+    const uint32_t under = r->want_online ? model_settles_under(s->m, r->o.id) : 0;
+    return resource_status_bits(r) & STATUS_BEING_CHECKED ||
+           (under && (!s->leader || s->leader == under));
 }
 
 static bool has_failed_for_good(const struct progress_search *s, const struct resource *r)
@@ -157,7 +161,10 @@ static char *judge_progress(struct progress_search *s, const struct object *o, b
     for (size_t i = 0; i < members.count; i++) {
         const struct resource *r = members.items[i];
         if (is_state_unconfirmed(s, r))
-            return text_format(PROGRESS_CHECKING " resource '%s' is being checked", r->o.name);
+            return text_format(PROGRESS_CHECKING " resource '%s' %s", r->o.name,
+                               resource_status_bits(r) & STATUS_BEING_CHECKED
+                                   ? "is being checked"
+                                   : "has new parameters, which Pacemaker applies");
         restarts |= r->restarts;
     }
     if (strcmp(state, to_online ? "Online" : "Offline") == 0)

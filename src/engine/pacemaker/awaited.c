@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "base/error.h"
 #include "engine/pacemaker/internal.h"
@@ -7,7 +9,7 @@
 
 /* Shows what a request starts or stops as pending, from the answer on. The model ends that with
  * each object's result. Some never get one, so it also ends when Pacemaker has nothing to do for
- * them. */
+ * them. A change of parameters shows in no state, and lasts until then too. */
 
 static void ask_whether_idle(struct pacemaker *p)
 {
@@ -105,19 +107,53 @@ uint32_t awaited_take_answer(struct pacemaker *p, const struct model_command *in
     return code;
 }
 
-void awaited_resume(struct pacemaker *p)
+/* Marks each settling resource as this leader's. Returns whether one is new to it. */
+static bool adopt_settling_resources(struct pacemaker *p, bool is_whole)
+{
+    struct model *m = p->options->model;
+    const struct node *own = model_node(m, p->options->node_name);
+    const uint32_t leader = own ? (uint32_t)strtoul(own->o.id, NULL, 10) : UINT32_MAX;
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    bool has_new = false;
+    for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct object *o = e->value;
+        const uint32_t under = model_settles_under(m, o->id);
+        if (under && (is_whole || under == UINT32_MAX)) {
+            model_record_settling(m, o->id, leader);
+            has_new = true;
+        }
+    }
+    return has_new;
+}
+
+void awaited_resume(struct pacemaker *p, bool is_whole)
 {
     const struct map *groups = model_objects(p->options->model, OBJECT_GROUP);
-    for (const struct map_entry *e = map_first(groups); e; e = map_next(groups, e))
-        if (is_anything_awaited_in(e->value)) {
-            ask_whether_idle(p);
-            return;
-        }
+    bool must_ask = adopt_settling_resources(p, is_whole);
+    for (const struct map_entry *e = map_first(groups); e && is_whole; e = map_next(groups, e))
+        must_ask |= is_anything_awaited_in(e->value);
+    if (must_ask)
+        ask_whether_idle(p);
 }
 
 static bool is_reported_busy(const json_t *line, const struct object *o)
 {
     return json_object_get(json_object_get(line, "objects"), o->id);
+}
+
+/* The resource of a note may be gone. */
+static void end_settling(struct model *m, const json_t *line)
+{
+    const struct map *notes = model_notes(m);
+    for (const struct map_entry *e = map_first(notes), *next; e; e = next) {
+        next = map_next(notes, e);
+        if (strncmp(e->key, SETTLING_NOTE, strlen(SETTLING_NOTE)) != 0)
+            continue;
+        const char *id = e->key + strlen(SETTLING_NOTE);
+        const struct resource *r = model_resource(m, id);
+        if (!r || !is_reported_busy(line, &r->group->o))
+            model_record_settling(m, id, 0);
+    }
 }
 
 void record_idleness(struct pacemaker *p, const json_t *line)
@@ -134,5 +170,6 @@ void record_idleness(struct pacemaker *p, const json_t *line)
         if (!is_reported_busy(line, &g->o))
             model_record_awaited(m, &g->o, false);
     }
+    end_settling(m, line);
     model_show_group_states(m);
 }

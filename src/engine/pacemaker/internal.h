@@ -119,8 +119,9 @@ void pending_forget_all(struct pacemaker *p);    /* the node stops leading; the 
 
 /* Takes the adapter's answer to a command, and returns the code for the caller. */
 uint32_t awaited_take_answer(struct pacemaker *p, const struct model_command *in, uint32_t code);
-/* Continues the waits of an earlier leader or adapter, in the transaction of a whole report. */
-void awaited_resume(struct pacemaker *p);
+/* Follows a report: asks when Pacemaker is idle, if parameters have changed, or after a whole
+ * report also for what an earlier leader has awaited. */
+void awaited_resume(struct pacemaker *p, bool is_whole);
 void record_idleness(struct pacemaker *p, const json_t *line);
 
 /* ---- recording.c ---- */

@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/property_text.h"
+#include "model/shown_state.h"
 
 /* Gives objects the properties of the adapter's reports. */
 
@@ -207,6 +208,22 @@ uint32_t properties_check_model_only(const struct model *m, const struct model_c
     return ERR_SUCCESS;
 }
 
+/* Returns whether Pacemaker restarts the resource for these private properties. It does not for
+ * those that no agent gets. */
+static bool changes_used_parameter(const struct resource *r, const struct property_table *wanted,
+                                   const json_t *reported)
+{
+    if (!r->want_online || object_shown_state(&r->o) == RESOURCE_OFFLINE)
+        return false;
+    for (const struct property *p = wanted->items; p && p < wanted->items + wanted->count; p++) {
+        const struct property *old = property_find(&r->o.private_, p->name);
+        if (!(old && property_equal(old, p)) && strncmp(p->name, SETTING, strlen(SETTING)) != 0 &&
+            !json_object_get(json_object_get(reported, "private"), p->name))
+            return true;
+    }
+    return false;
+}
+
 void properties_show(struct model *m, const struct object *o, const json_t *reported)
 {
     struct wanted_properties common = {0}, private_ = {0};
@@ -224,7 +241,12 @@ void properties_show(struct model *m, const struct object *o, const json_t *repo
     want_private(&private_, t ? &t->schema : &no_schema, reported);
     want_settings(&private_, reported);
     want_defaults(&private_, &o->private_, NULL, is_ours ? SETTING : "");
+    const struct resource *r = t ? (const struct resource *)o : NULL;
+    const bool may_restart = r && changes_used_parameter(r, &private_.values, reported);
+    const uint64_t revision = model_revision(m);
     apply_wanted_properties(m, o, COMMAND_SET_PRIVATE_PROPERTIES, &private_);
+    if (may_restart && model_revision(m) != revision)
+        model_record_settling(m, o->id, UINT32_MAX); /* awaited_resume() names the leader */
 }
 
 void properties_show_wanted(struct model *m, const struct object *o, bool online)

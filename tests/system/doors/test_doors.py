@@ -253,6 +253,25 @@ class Pacemaker(Doors, PacemakerTest):
         self.send(report="quorum", quorate=True)
         self.expect_end(waits, "reached")
 
+    def change_page(self, **fields):
+        revision = self.revision()
+        self.report_web("Online", **fields)
+        until(lambda: self.revision() > revision)
+
+    def test_a_changed_parameter(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.change_page(private={"team": "shop"})  # no agent gets this
+        self.expect_wait("online group web", "reached")
+        for count, (result, word) in enumerate((("Failed", "failed"), ("Online", "reached")), 1):
+            changed = {"parameters": {"fake": result}}
+            self.change_page(**changed)
+            waits = self.keep_waiting("online", "group", "web")
+            for state in "OfflinePending", "OnlinePending", "Online", result:
+                self.report_web(state, **changed)
+            until(lambda: len(self.idle_questions) == count)
+            self.send(report="idle", question=self.idle_questions[-1])
+            self.expect_end(waits, word)
+
 
 if __name__ == "__main__":
     main()
