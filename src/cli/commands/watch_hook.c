@@ -5,12 +5,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
+#include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 #include <time.h>
@@ -20,16 +22,21 @@
 #include "base/signals.h"
 #include "cli/commands/watch_program.h"
 #include "cli/requests/deadline.h"
+#include "cli/session/outages.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 
 #define GRACE_MS 5000        /* time between SIGTERM and SIGKILL */
+#define GROUP_POLL_MS 20     /* no descriptor tells the end of a process group */
 #define TRIES 3              /* attempts per event with --pipe */
 #define FIRST_DELAY_MS 1000u /* delay of a retry, which doubles with each attempt */
 #define LONGEST_DELAY_MS 30000u
 /* Linux starts no program with a longer variable. Its name counts too. */
 #define MAX_VARIABLE_SIZE (128u << 10)
+/* Some shells stay between the watch and a script. SIGTERM would end them first, and so hide that
+ * the script asks for a retry. A trap runs only after the current command. */
+#define PASS_ON_RETRY "trap '[ $? = 75 ] && exit 75; trap - TERM; kill $$' TERM; "
 
 /* ---- the environment of a hook ---- */
 
@@ -137,7 +144,8 @@ static pid_t hook_spawn(const struct hook *h, int input, int output, const json_
         dup2(output, STDOUT_FILENO);
     if (!h->is_pipe)
         set_hook_environment(h, event);
-    execl("/bin/sh", "sh", "-c", h->command, (char *)NULL);
+    execl("/bin/sh", "sh", "-c", join_two(h->is_pipe ? "" : PASS_ON_RETRY, "", h->command),
+          (char *)NULL);
     fprintf(stderr, "clusport: /bin/sh: %s\n", strerror(errno));
     _exit(127);
 }
@@ -152,13 +160,24 @@ static bool await_process_end(pid_t pid, int ms, int *ret_status)
     return n != 0 && waitpid(pid, ret_status, 0) == pid;
 }
 
+static bool has_process_group_ended(pid_t group)
+{
+    while (waitpid(-group, NULL, WNOHANG) > 0) /* process 1 has adopted them */
+        ;
+    return kill(-group, 0) < 0;
+}
+
 static void hook_terminate(pid_t pid, int *ret_status)
 {
+    const struct deadline grace = deadline_after(GRACE_MS);
     kill(-pid, SIGTERM);
-    if (await_process_end(pid, GRACE_MS, ret_status))
-        return;
+    const bool has_ended = await_process_end(pid, GRACE_MS, ret_status);
+    for (; has_ended && deadline_left(&grace) > 0; Sleep(GROUP_POLL_MS))
+        if (has_process_group_ended(pid))
+            return;
     kill(-pid, SIGKILL);
-    waitpid(pid, ret_status, 0);
+    if (!has_ended)
+        waitpid(pid, ret_status, 0);
 }
 
 /* ---- the events of one run ---- */
@@ -378,4 +397,86 @@ static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event)
 int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts)
 {
     return h->is_pipe ? hook_run_pipe(cli, h, lines) : hook_run_exec(cli, h, lines, attempts);
+}
+
+/* ---- the last events before a stop ---- */
+
+static sigset_t stop_signal(void)
+{
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGTERM);
+    return set;
+}
+
+void hook_defer_stop(struct hook *h)
+{
+    const sigset_t stop = stop_signal();
+    h->stop_fd = signalfd(-1, &stop, SFD_CLOEXEC);
+    h->defers_stop = h->stop_fd >= 0 && sigprocmask(SIG_BLOCK, &stop, NULL) == 0;
+}
+
+void hook_allow_stop(struct hook *h)
+{
+    const sigset_t stop = stop_signal();
+    if (!h->defers_stop)
+        return;
+    h->defers_stop = false;
+    close(h->stop_fd);
+    sigprocmask(SIG_UNBLOCK, &stop, NULL);
+}
+
+static bool is_stop_deferred(const struct hook *h)
+{
+    sigset_t pending;
+    return h->defers_stop && sigpending(&pending) == 0 && sigismember(&pending, SIGTERM);
+}
+
+DWORD hook_await_event(struct hook *h, HCHANGE port, DWORD ms, CLUSPORT_NOTIFICATION **ret)
+{
+    const struct deadline end = deadline_after(ms);
+    for (int port_fd; h->defers_stop;) {
+        const bool must_stop = is_stop_deferred(h); /* the last events came before the signal */
+        const DWORD r = ClusportGetNotification(port, 0, ret), left = deadline_left(&end);
+        if (r != WAIT_TIMEOUT || (left == 0 && !must_stop))
+            return r;
+        if (must_stop || ClusportGetFd(port, &port_fd) != ERROR_SUCCESS)
+            hook_allow_stop(h);
+        else
+            poll((struct pollfd[]){{port_fd, POLLIN, 0}, {h->stop_fd, POLLIN, 0}}, 2,
+                 (int)MIN(left, (DWORD)INT32_MAX));
+    }
+    return ClusportGetNotification(port, deadline_left(&end), ret);
+}
+
+static void *ask_for_revision(void *cluster)
+{
+    return ClusportGetRevision(cluster, &(ULONGLONG){0}) == ERROR_SUCCESS ? cluster : NULL;
+}
+
+/* The call would wait five seconds for the service to come back. */
+static bool is_service_gone(HCLUSTER cluster)
+{
+    pthread_t thread;
+    void *answer = NULL;
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec++;
+    if (!start_thread(&thread, ask_for_revision, cluster))
+        return false;
+    if (pthread_timedjoin_np(thread, &answer, &until) != 0)
+        pthread_detach(thread);
+    return !answer;
+}
+
+void hook_consider_stop(struct hook *h, HCLUSTER cluster)
+{
+    if (!is_stop_deferred(h))
+        return;
+    if (!h->is_finishing && is_service_gone(cluster)) {
+        h->is_finishing = true;
+        h->last_start = deadline_after(h->limit_ms);
+    }
+    if (!h->is_finishing || deadline_left(&h->last_start) == 0)
+        hook_allow_stop(h);
 }

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include <clusapi.h>
+#include <clusport.h>
 
 #include "cli/cli.h"
 #include "cli/commands/watch_alert.h"
@@ -20,6 +20,10 @@ struct hook {
     int pid, input, output; /* process of --pipe and its pipes; pid is 0 if none runs */
     uint64_t answers;       /* lines of that process that no event has taken yet */
     struct alert alert;
+    /* These are for hook_defer_stop(). */
+    bool defers_stop, is_finishing;
+    int stop_fd;                /* is readable while SIGTERM is pending */
+    struct deadline last_start; /* while it is finishing, no event begins after this */
 };
 
 /* The attempts to deliver one event. It is zeroed before the first. */
@@ -36,5 +40,16 @@ struct hook_attempts {
  * exit code means that they were not handled and an error was printed. */
 int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts);
 void hook_end(struct hook *h); /* ends the process of --pipe */
+
+/* At a shutdown the watch gets SIGTERM after the service has ended, and perhaps before it has read
+ * that service's last events. So it defers the signal, and lets it in only at these places. */
+
+void hook_defer_stop(struct hook *h);
+void hook_allow_stop(struct hook *h); /* undoes that, if it was done */
+/* Works as ClusportGetNotification(), but lets the signal in if the port has no event. */
+DWORD hook_await_event(struct hook *h, HCHANGE port, DWORD ms, CLUSPORT_NOTIFICATION **ret);
+/* Lets the signal in before an event, unless the service is gone, and the time limit has not passed
+ * since the watch found that. */
+void hook_consider_stop(struct hook *h, HCLUSTER cluster);
 
 #endif

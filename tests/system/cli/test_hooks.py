@@ -259,6 +259,48 @@ class Hooks(CommandTest):
                   "--limit", "1s", "--exec", hook)
         self.assertEqual(lines_of(self.log), ["hangs once"] * 2)
 
+    def test_a_script_can_ask_for_a_retry_at_its_limit(self):
+        since = str(self.revision())
+        self.make_groups(["script hangs"])
+        script = write_script(f"{self.folder}/hook", f"""trap 'exit 75' TERM; echo "$CLUSPORT_NAME" >> {self.log}
+                              [ $(wc -l < {self.log}) = 2 ] || {{ sleep 60 >/dev/null 2>&1 & wait; }}""")
+        self.done("watch", "--since", since, "--filter", "group.added", "--count", "1", "--limit", "2s", "--exec", script)
+        self.assertEqual(lines_of(self.log), ["script hangs"] * 2)
+
+    def test_the_limit_ends_the_whole_process_group(self):
+        """The shell ends at once. Its child ignores SIGTERM, and keeps the watch's output open for as long as it lives."""
+        watch = self.spawn("watch", "--since", "0", "--count", "1", "--limit", "2s", "--exec",
+                           f"(trap '' TERM; echo ready >{self.log}; exec sleep 600) & wait")
+        self.assertIn("takes longer", self.ended(watch))
+        self.assertEqual(lines_of(self.log), ["ready"])
+
+    def stop_with_events_left(self, names, stops_service, *options):
+        """Sends SIGTERM during the first event. Returns the names that the hook has got by the end of the watch."""
+        go = f"{self.folder}/go"
+        os.mkfifo(go)
+        watch = self.watch("--filter", "group.added", *options, "--exec",
+                           f'echo "$CLUSPORT_NAME" >>{self.log}; case "$CLUSPORT_NAME" in *first) read line <{go};; *slow) sleep 600; esac')
+        self.make_groups(names)
+        with open(go, "w", encoding="ascii") as hook:
+            if stops_service:
+                self.service.stop()
+                self.addCleanup(self.service.start)
+            watch.terminate()
+            hook.write("\n")
+        self.ended(watch, -signal.SIGTERM)
+        return lines_of(self.log)
+
+    def test_a_stop_leaves_later_events_for_the_next_start(self):
+        self.assertEqual(self.stop_with_events_left(["stop first", "stop second"], False), ["stop first"])
+
+    def test_a_stop_after_that_of_the_service_delivers_its_last_events(self):
+        names = ["last first", "last second", "last third"]
+        self.assertEqual(self.stop_with_events_left(names, True), names)
+
+    def test_the_last_events_have_a_limit(self):
+        names = ["limit first", "limit slow", "limit third"]
+        self.assertEqual(self.stop_with_events_left(names, True, "--limit", "3s"), names[:2])
+
     def test_an_event_that_waits_for_a_retry_outlasts_the_watch(self):
         for name, place in ("in a file", ("--position", self.position)), ("in the cluster", ("--once-per-cluster", "retries")):
             watch = ("watch", *place, "--since", str(self.revision()), "--filter", "group.added",
