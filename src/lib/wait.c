@@ -105,7 +105,7 @@ static uint32_t judge_answer(struct object_wait *w, const CLUSPORT_OBJECTS *answ
         reason_printf("only the last state is known (%s)", answer->szStale);
         return ERR_IO_PENDING;
     }
-    if (goal == ClusportGoalExists || goal == ClusportGoalDeleted)
+    if (!w->state)
         return (answer->cObjects > 0) == (goal == ClusportGoalExists) ? 0 : ERR_IO_PENDING;
     if (answer->cObjects == 0)
         return w->has_seen_state ? ERR_SUCCESS : waited_types[w->asked->dwType].not_found;
