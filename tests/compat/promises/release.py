@@ -128,6 +128,8 @@ def missing(old, new, path=""):
     """Yields a line for each part of `old` that is missing or different in `new`: an old program would miss it."""
     if isinstance(new, bytes):  # a handle
         new = new[4:].hex()
+    if path == "JournalStatus/status":  # a text of JSON, which may get new fields too
+        old, new = json.loads(old), json.loads(new)
     if isinstance(old, dict) and isinstance(new, dict):
         for name, value in old.items():
             if name.split("\\")[-1].rstrip("=") not in OF_THE_MOMENT:

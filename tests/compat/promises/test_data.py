@@ -163,8 +163,14 @@ class Data(unittest.TestCase):
         self.assertEqual([abs(fact[1] - stored["facts"][0][1]) < 1000 for fact in newest()["facts"] if fact[0] == "no-record"], [True])
 
     def read_said(self, service):
+        """Events get their command lines empty now. The resources still have them."""
         with open(os.path.join(service.folder, "said.json")) as file:
-            return json.load(file)
+            said = json.load(file)
+        for event in said["events"]:
+            for values in event.get("old"), event.get("new"):
+                if isinstance(values, dict) and "CommandLine" in values:
+                    values["CommandLine"] = ""
+        return said
 
     def test_own_keys(self):
         """Programs read, change and delete the keys that they made with 0.2.0, also after an upgrade that had hidden them."""
