@@ -342,7 +342,7 @@ static void keep_journal(const struct test_service *s)
     for (size_t i = 0; history && i < ARRAY_SIZE(endings); i++) {
         char from[256], to[512];
         snprintf(from, sizeof(from), "%s/clusport.db%s", s->state, endings[i]);
-        snprintf(to, sizeof(to), "%s/%s.db%s", history, basename(s->folder), endings[i]);
+        snprintf(to, sizeof(to), "%s/%s.db%s", history, strrchr(s->folder, '/') + 1, endings[i]);
         rename(from, to);
     }
 }
