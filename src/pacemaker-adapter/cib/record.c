@@ -32,7 +32,7 @@ void cib_record_read_failure(const xmlNode *record, struct cib_resource *to)
     const char *reason = cib_attribute(record, "exit-reason");
     to->failed_operation = cib_attribute(record, "operation");
     to->failed_reason = reason ? reason : "";
-    to->may_quote_program = cib_has(record->parent, "provider", "clusport") &&
+    to->may_quote_program = record && cib_has(record->parent, "provider", "clusport") &&
                             program_output_is_quoted_by(cib_attribute(record->parent, "type"));
     to->failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0);
     to->failed_status = (int)cib_number(cib_attribute(record, "op-status"), CIB_STATUS_DONE);
