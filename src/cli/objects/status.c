@@ -101,7 +101,7 @@ static const DWORD status_parts[PART_COUNT] = {
     [LAST_CHECK] = ClusportPartLastCheck,
 };
 
-/* Returns the parts that follow those of the rows. */
+/* Adds `count` rows. Returns where the parts of the next object begin. */
 static const char *const *fill_status_rows(struct status_rows *rows, const char *const *parts,
                                            size_t count)
 {

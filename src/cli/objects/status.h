@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <clusport.h>
 #include <jansson.h>
@@ -43,6 +44,9 @@ struct status_rows {
 #define STATUS_FOREACH(each, rows)                                                                 \
     for (struct status_row * (each) = (rows).items;                                                \
          (each) && (each) < (rows).items + (rows).count; (each)++)
+
+#define MEMBER_FOREACH(each, group)                                                                \
+    for (const struct status_row *(each) = (group)->member; (each); (each) = (each)->member)
 
 struct cluster_status {
     const char *cluster, *warning;
@@ -103,5 +107,10 @@ bool status_is_fence_device(const struct status_row *resource);
  * displayed as Pending while a request waits for Pacemaker, and as Failed when only some of its
  * resources have failed. */
 const char *status_actual_state(const struct status_row *row);
+
+static inline bool has_actual_state(const struct status_row *row, const char *state)
+{
+    return strcmp(status_actual_state(row), state) == 0;
+}
 
 #endif

@@ -97,7 +97,7 @@ static bool is_covered_by_down_node(const struct cluster_view *v, const struct c
 {
     if (is_same_string(c->kind, "journal"))
         return *v->down_node != '\0';
-    if (v->staleness != STALE_NO || view_node_state(v, c->node) != STATE_DOWN)
+    if (v->staleness != STALE_NO || !has_node_state(v, c->node, "Down"))
         return false;
     const struct condition_rule rule = find_condition_rule(c->kind);
     return rule.root_type == ROOT_NODE || rule.weight == WEIGHT_NOTE;
@@ -110,11 +110,12 @@ static bool is_covered_by_group(const struct cluster_view *v, const struct condi
     const struct view_group *g = view_find_group(v, c->group);
     if (!g || !is_same_string(c->kind, "barred"))
         return false;
-    VECTOR_FOREACH (r, g->members) {
-        if (r->state == STATE_FAILED && is_same_string(r->node, c->node))
+    MEMBER_FOREACH (r, g->row) {
+        if (has_actual_state(r, "Failed") && is_same_string(member_node(v, r), c->node))
             return true;
     }
-    if (!g->is_at_risk || g->is_blocked || !is_same_string(trace_forecast(v, g).name, g->name))
+    if (g->row->is_at_risk != KNOWN_TRUE || g->row->down ||
+        !is_same_string(trace_forecast(v, g).name, g->row->name))
         return false;
     VECTOR_FOREACH (reason, g->reasons) {
         if (reason->kind == OBSTACLE_FAILURES && is_same_string(reason->node, c->node))

@@ -8,23 +8,24 @@
 static void add_affected_group(struct problem *p, const struct view_group *g, enum effect effect,
                                const char *state, const char *note)
 {
-    problem_add_affected(p, (struct affected){AFFECTED_GROUP, g->name, effect, state, note});
+    problem_add_affected(p, (struct affected){AFFECTED_GROUP, g->row->name, effect, state, note});
 }
 
-static void add_affected_resource(struct problem *p, const struct view_resource *r)
+static void add_affected_resource(const struct cluster_view *v, struct problem *p,
+                                  const struct status_row *r)
 {
-    struct affected a = {AFFECTED_RESOURCE, r->name, EFFECT_NOTE, r->state_name, r->note};
-    if (has_member_failed(r))
+    struct affected a = {AFFECTED_RESOURCE, r->name, EFFECT_NOTE, r->state, r->detail};
+    if (has_member_failed(v, r))
         a.effect = EFFECT_FAILED;
-    if (r->has_crashed)
+    if (has_member_crashed(v, r))
         a.state = "not running";
     problem_add_affected(p, a);
 }
 
 /* After a primary has failed, a paused node's data may be old. */
-static bool may_hold_replicas(const struct view_group *g)
+static bool may_hold_replicas(const struct cluster_view *v, const struct view_group *g)
 {
-    return g->members.count == 0 || g->members.items[0].is_instance;
+    return !g->row->member || is_clone_instance(v, g->row->member);
 }
 
 /* Adds the reasons of the group's forecast to `lines`, and their remedies to the advice. */
@@ -42,9 +43,9 @@ static void add_forecast_reasons(const struct cluster_view *v, struct problem *p
         problem_add_line(p, lines, reason->failure);
         bool is_cure = !reason_closes_node(reason);
         if (p->root.type == ROOT_NODE) /* any node helps a group that has none */
-            is_cure = g->is_blocked || is_same_string(reason->node, p->root.name);
-        else if (g->is_blocked && !may_hold_replicas(g))
-            is_cure |= is_same_string(p->root.name, g->name);
+            is_cure = g->row->down || is_same_string(reason->node, p->root.name);
+        else if (g->row->down && !may_hold_replicas(v, g))
+            is_cure |= is_same_string(p->root.name, g->row->name);
         /* A cleanup alone would send the group back to where it cannot run. */
         if (is_cure && reason->kind == OBSTACLE_FAILURES && *reason->remedy)
             problem_add_line(p, &p->advice, REPAIR_BEFORE_CLEANUP);
@@ -125,38 +126,39 @@ static const char *name_trouble_kind(const struct diagnosis *d, enum effect effe
     return effect == EFFECT_PENDING ? "planned" : problem_effect_name(effect);
 }
 
-static bool is_member_healthy(const struct view_group *g, const char *name)
+static bool is_member_healthy(const struct cluster_view *v, const struct view_group *g,
+                              const char *name)
 {
-    VECTOR_FOREACH (r, g->members) {
+    MEMBER_FOREACH (r, g->row) {
         if (is_same_string(r->name, name))
-            return r->state == STATE_ONLINE && !r->has_crashed;
+            return has_actual_state(r, "Online") && !has_member_crashed(v, r);
     }
     return false;
 }
 
 /* The failure that has begun the outage may have been mended since, and so may a later one. */
-static bool has_later_failure(const struct diagnosis *d)
+static bool has_later_failure(const struct cluster_view *v, const struct diagnosis *d)
 {
     return (d->is_down || d->failed) && d->incident && d->origin && d->root.type == ROOT_GROUP &&
-           is_same_string(d->root.name, d->group->name) && *d->incident->last_failure &&
+           is_same_string(d->root.name, d->group->row->name) && *d->incident->last_failure &&
            !strstr(d->origin->summary, d->incident->last_failure) &&
-           !is_member_healthy(d->group, d->incident->failed_resource);
+           !is_member_healthy(v, d->group, d->incident->failed_resource);
 }
 
 static const char *name_trouble_cause(const struct cluster_view *v, const struct diagnosis *d,
                                       enum effect effect)
 {
     const struct view_group *g = d->group;
-    if (has_later_failure(d))
+    if (has_later_failure(v, d))
         return d->incident->last_failure;
     if (d->failed && d->cause != CAUSE_RESOURCE_FAILED)
         return view_keep(v, join_two(d->failed->name, " ", "has failed"));
     if (d->origin && d->cause != CAUSE_UNKNOWN && *d->origin->summary)
         return d->origin->summary;
-    if (g->is_blocked)
-        return g->blocked_by;
-    if (g->state == STATE_FAILED && *g->note)
-        return g->note;
+    if (g->row->down)
+        return g->row->down;
+    if (has_actual_state(g->row, "Failed") && *g->row->detail)
+        return g->row->detail;
     if (effect == EFFECT_PENDING)
         return "the cluster is starting or moving resources";
     if (d->origin)
@@ -164,16 +166,17 @@ static const char *name_trouble_cause(const struct cluster_view *v, const struct
     return d->is_down ? "nothing is starting it" : "a resource is missing or reports a problem";
 }
 
-static void add_troubled_members(struct problem *p, const struct diagnosis *d)
+static void add_troubled_members(const struct cluster_view *v, struct problem *p,
+                                 const struct diagnosis *d)
 {
     if (d->failed) /* readers show only the first resources */
-        add_affected_resource(p, d->failed);
-    VECTOR_FOREACH (r, d->group->members) {
+        add_affected_resource(v, p, d->failed);
+    MEMBER_FOREACH (r, d->group->row) {
         if (r == d->failed)
             continue;
-        const bool is_explained = is_member_missing(r) && *r->note;
-        if (has_member_failed(r) || r->is_degraded || is_explained)
-            add_affected_resource(p, r);
+        const bool is_explained = is_member_missing(r) && *r->detail;
+        if (has_member_failed(v, r) || is_member_degraded(v, r) || is_explained)
+            add_affected_resource(v, p, r);
     }
 }
 
@@ -195,12 +198,13 @@ static bool group_misses_node(const struct view_group *g, const char *node)
 static void advise_starting_nodes(const struct cluster_view *v, struct problem *p,
                                   const struct view_group *g)
 {
-    VECTOR_FOREACH (n, v->nodes) {
-        if (n->state != STATE_DOWN || n->fencing != FENCING_NONE)
+    STATUS_FOREACH (n, v->status->nodes) {
+        if (!has_actual_state(n, "Down") ||
+            outage_fencing(view_find_outage(v, n->name)) != FENCING_NONE)
             continue;
         const bool is_root = p->root.type == ROOT_NODE && is_same_string(p->root.name, n->name);
         const bool is_independent =
-            !may_hold_replicas(g) && !find_group_reason(g, OBSTACLE_DEPENDENCY);
+            !may_hold_replicas(v, g) && !find_group_reason(g, OBSTACLE_DEPENDENCY);
         if ((is_root && p->is_node_lost) || (is_independent && group_misses_node(g, n->name))) {
             char *advice = formatted_text("Start %s and its cluster services.", n->name);
             problem_add_line(p, &p->advice, view_keep(v, advice));
@@ -216,17 +220,18 @@ static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
     if (v->staleness != STALE_NO && v->staleness != STALE_COROSYNC_WAITS)
         return;
     /* A fence device has neither a forecast nor incidents, which advise the other groups. */
-    if (d->is_fence_device && d->failed && d->failed->state == STATE_FAILED && !v->is_from_files) {
+    if (d->is_fence_device && d->failed && has_actual_state(d->failed, "Failed") &&
+        !v->is_from_files) {
         char *cleanup =
             formatted_text("clusport resource cleanup %s", shell_escaped_name(d->failed->name));
         problem_add_line(p, &p->advice, REPAIR_BEFORE_CLEANUP);
         problem_add_line(p, &p->advice, view_keep(v, cleanup));
-    } else if (d->group->is_blocked && d->is_stuck) {
+    } else if (d->group->row->down && d->is_stuck) {
         advise_starting_nodes(v, p, d->group);
         add_forecast_reasons(v, p, d->group, &p->why);
     } else if (i && d->origin && i->id == d->origin->id && d->root.type == ROOT_GROUP) {
         problem_add_line(p, &p->advice, i->remedy);
-        p->has_replica_advice |= d->failed && d->failed->is_instance && *i->remedy;
+        p->has_replica_advice |= d->failed && is_clone_instance(v, d->failed) && *i->remedy;
     }
 }
 
@@ -236,12 +241,13 @@ static void add_group_trouble(struct problem_list *list, const struct diagnosis 
     const enum effect effect = find_group_effect(d, weights);
     struct problem *p = problem_raise(list, d->root, weights);
     problem_set_cause(p, name_trouble_kind(d, effect), name_trouble_cause(list->view, d, effect));
-    add_affected_group(p, d->group, effect, problem_effect_name(effect), d->group->blocked_by);
-    if (d->origin && d->cause != CAUSE_UNKNOWN && has_later_failure(d)) {
+    add_affected_group(p, d->group, effect, problem_effect_name(effect),
+                       d->group->row->down ? d->group->row->down : "");
+    if (d->origin && d->cause != CAUSE_UNKNOWN && has_later_failure(list->view, d)) {
         char *beginning = join_two("it began with", ": ", d->origin->summary);
         problem_add_line(p, &p->why, view_keep(list->view, beginning));
     }
-    add_troubled_members(p, d);
+    add_troubled_members(list->view, p, d);
     advise_on_trouble(list->view, p, d);
     if (d->origin)
         problem_note_time(p, d->origin->began);
@@ -290,11 +296,12 @@ static void add_group_forecast(struct problem_list *list, const struct diagnosis
     if (d->is_down || list->view->staleness != STALE_NO)
         return;
     /* A stop by hand cannot be told from a crash, so it is a warning. */
-    if (g->is_blocked && g->is_wanted && d->incident && d->cause == CAUSE_RESOURCE_FAILED)
+    if (g->row->down && g->row->is_wanted == KNOWN_TRUE && d->incident &&
+        d->cause == CAUSE_RESOURCE_FAILED)
         add_group_kept_stopped(list, g, WEIGHT_WEAKNESS);
-    else if (g->is_blocked && list->view->is_forecast_current)
+    else if (g->row->down && list->view->is_forecast_current)
         add_group_kept_stopped(list, g, WEIGHT_NOTE);
-    else if (!g->is_blocked && g->is_at_risk)
+    else if (!g->row->down && g->row->is_at_risk == KNOWN_TRUE)
         add_group_risk(list, g);
 }
 
@@ -302,12 +309,13 @@ static void add_group_forecast(struct problem_list *list, const struct diagnosis
 static void add_group_left_stopped(struct problem_list *list, const struct diagnosis *d)
 {
     const struct view_group *g = d->group;
-    if (d->is_down || g->is_blocked || !g->is_stopped_by_design)
+    if (d->is_down || g->row->down || !g->row->is_stopped_by_design)
         return;
-    if (*g->awaited_node) {
-        const char *text = view_keep(list->view, join_two("it runs only on", " ", g->awaited_node));
+    if (g->row->awaited_node && *g->row->awaited_node) {
+        const char *text =
+            view_keep(list->view, join_two("it runs only on", " ", g->row->awaited_node));
         struct problem *p =
-            problem_raise(list, (struct root){ROOT_NODE, g->awaited_node}, WEIGHT_NOTE);
+            problem_raise(list, (struct root){ROOT_NODE, g->row->awaited_node}, WEIGHT_NOTE);
         problem_set_cause(p, "stopped", text);
         add_affected_group(p, g, EFFECT_STOPPED, "kept stopped", text);
     } else if (g->incident && d->cause != CAUSE_TIME) {
@@ -322,13 +330,14 @@ static void add_group_left_stopped(struct problem_list *list, const struct diagn
 
 static void add_due_restarts(struct problem_list *list, const struct view_group *g)
 {
-    VECTOR_FOREACH (r, g->members) {
-        if (!r->needs_restart)
+    MEMBER_FOREACH (r, g->row) {
+        if (!is_online_with(r, CLUSPORT_STATUS_NEEDS_RESTART))
             continue;
-        struct problem *p = problem_raise(list, (struct root){ROOT_GROUP, g->name}, WEIGHT_NOTE);
-        char *cause = formatted_text("a change of %s has not taken effect", g->name);
+        struct problem *p =
+            problem_raise(list, (struct root){ROOT_GROUP, g->row->name}, WEIGHT_NOTE);
+        char *cause = formatted_text("a change of %s has not taken effect", g->row->name);
         problem_set_cause(p, "restart", view_keep(list->view, cause));
-        add_affected_resource(p, r);
+        add_affected_resource(list->view, p, r);
     }
 }
 
@@ -342,9 +351,9 @@ static void add_unknown_health(struct problem_list *list, const struct diagnosis
         return;
     if (is_forecast_a_problem(v) || d->group->has_crash_condition)
         return;
-    char *text = formatted_text("the health of %s is unknown", d->group->name);
+    char *text = formatted_text("the health of %s is unknown", d->group->row->name);
     struct condition c = condition_of("health-unknown", view_keep(v, text));
-    c.subject = d->group->name;
+    c.subject = d->group->row->name;
     raise_condition(list, c);
 }
 
@@ -357,9 +366,9 @@ static enum turn find_group_turn(const struct diagnosis *d)
 {
     if (d->root.type == ROOT_UNKNOWN)
         return TURN_NONE;
-    if (!d->failed && !d->origin && !d->group->is_blocked)
+    if (!d->failed && !d->origin && !d->group->row->down)
         return TURN_UNEXPLAINED;
-    return is_same_string(d->root.name, d->group->name) ? TURN_ROOT : TURN_DEPENDENT;
+    return is_same_string(d->root.name, d->group->row->name) ? TURN_ROOT : TURN_DEPENDENT;
 }
 
 void raise_group_problems(struct problem_list *list)

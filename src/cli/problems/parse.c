@@ -1,18 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
-#include <clusport.h>
-
 #include "cli/problems/view.h"
 #include "cli/session/incident.h"
 
-/* This file reads the status and the service's JSON into the view. */
-
-static const char *const state_words[] = {
-    [STATE_UP] = "Up",           [STATE_PAUSED] = "Paused", [STATE_JOINING] = "Joining",
-    [STATE_DOWN] = "Down",       [STATE_ONLINE] = "Online", [STATE_OFFLINE] = "Offline",
-    [STATE_PENDING] = "Pending", [STATE_FAILED] = "Failed", [STATE_UNAVAILABLE] = "Unavailable",
-};
+/* This file reads the service's JSON into the view. */
 
 static const char *const health_words[] = {
     [HEALTH_WHOLE] = "whole",
@@ -141,99 +133,15 @@ static void parse_view_history(struct cluster_view *v, const struct problem_fact
     }
 }
 
-/* ---- nodes ---- */
-
-enum view_state view_node_state(const struct cluster_view *v, const char *node)
+enum view_fencing outage_fencing(const struct view_record *outage)
 {
-    VECTOR_FOREACH (n, v->nodes) {
-        if (is_same_string(n->name, node))
-            return n->state;
-    }
-    return STATE_OTHER;
-}
-
-static enum view_fencing parse_due_fencing(const struct view_node *n)
-{
-    if (!n->outage)
+    if (!outage)
         return FENCING_NONE;
-    const enum view_fencing due = PARSE_ENUM(n->outage->fencing, fencing_words);
-    return due == FENCING_PENDING && n->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : due;
-}
-
-static void parse_view_nodes(struct cluster_view *v, const struct cluster_status *s)
-{
-    const json_t *journals = json_object_get(s->journals, "nodes");
-    STATUS_FOREACH (row, s->nodes) {
-        const char *name = row->name;
-        const json_t *journal = json_find(journals, "name", name);
-        struct view_node n = {
-            .name = name,
-            .note = row->detail,
-            .state = PARSE_ENUM(row->state, state_words),
-            .outage = view_find_outage(v, name),
-            .lacks_service = json_has_text(journal, "state", "absent") ||
-                             json_has_text(journal, "state", "other history"),
-            .is_stopping = row->is_stopping,
-            .has_diverged = json_has_text(journal, "state", "other history"),
-        };
-        n.fencing = parse_due_fencing(&n);
-        if (n.state != STATE_UP && n.state != STATE_PAUSED)
-            v->down_node = name;
-        VECTOR_APPEND(v->nodes, n);
-    }
-    STATUS_FOREACH (row, s->interfaces) {
-        const struct view_interface i = {
-            .name = row->name,
-            .node = row->owner,
-            .network = row->parent,
-            .state_name = row->state,
-            .state = PARSE_ENUM(row->state, state_words),
-        };
-        VECTOR_APPEND(v->interfaces, i);
-    }
+    const enum view_fencing due = PARSE_ENUM(outage->fencing, fencing_words);
+    return due == FENCING_PENDING && outage->cause == CAUSE_FENCED ? FENCING_ORDERED : due;
 }
 
 /* ---- groups ---- */
-
-/* A resource whose process is gone has the status bit of a degraded one. Administrators take a
- * resource out of Pacemaker's hands in order to stop it themselves. */
-static void parse_view_loss(struct view_resource *r, const json_t *crashed)
-{
-    const json_t *loss = json_object_get(crashed, r->name);
-    if (loss) {
-        r->is_degraded = false;
-        r->has_crashed = json_is_set(loss, "managed");
-    }
-}
-
-static struct view_resource parse_view_resource(const struct cluster_view *v,
-                                                const struct status_row *row, const json_t *crashed)
-{
-    struct view_resource r = {
-        .name = row->name,
-        .node = row->owner,
-        .note = row->detail,
-        .state_name = row->state,
-        .state = PARSE_ENUM(row->state, state_words),
-        .is_wanted = row->is_wanted == KNOWN_TRUE,
-        .is_fence_device = status_is_fence_device(row),
-    };
-    /* A stopped instance has its group's owner, but keeps its name, RESOURCE@NODE. */
-    const char *at = strrchr(r.name, '@');
-    if (at && view_node_state(v, at + 1) != STATE_OTHER) {
-        r.is_instance = true;
-        r.node = at + 1;
-    }
-    if (r.state == STATE_ONLINE) {
-        const uint64_t bits = row->status_information;
-        r.is_promoted = bits & CLUSPORT_STATUS_PROMOTED;
-        r.is_degraded = bits & CLUSPORT_STATUS_DEGRADED;
-        r.needs_restart = bits & CLUSPORT_STATUS_NEEDS_RESTART;
-        if (r.is_degraded)
-            parse_view_loss(&r, crashed);
-    }
-    return r;
-}
 
 static struct view_reason parse_view_reason(const json_t *row)
 {
@@ -252,17 +160,9 @@ static struct view_reason parse_view_reason(const json_t *row)
 static struct view_group parse_view_group(const struct status_row *row)
 {
     struct view_group g = {
-        .name = row->name,
-        .note = row->detail,
-        .state = PARSE_ENUM(status_actual_state(row), state_words),
+        .row = row,
         .health = PARSE_ENUM(row->health, health_words),
-        .is_wanted = row->is_wanted == KNOWN_TRUE,
-        .is_at_risk = row->is_at_risk == KNOWN_TRUE,
-        .is_stopped_by_design = row->is_stopped_by_design,
-        .is_blocked = row->down,
-        .blocked_by = row->down ? row->down : "",
         .forecast = json_text_field(row->outlook, "summary"),
-        .awaited_node = row->awaited_node ? row->awaited_node : "",
     };
     JSON_FOREACH (reason, json_object_get(row->outlook, "reasons"))
         VECTOR_APPEND(g.reasons, parse_view_reason(reason));
@@ -272,28 +172,25 @@ static struct view_group parse_view_group(const struct status_row *row)
 struct view_group *view_find_group(const struct cluster_view *v, const char *name)
 {
     struct view_group *g = map_get(v->groups_by_name, name);
-    return g && is_same_string(g->name, name) ? g : NULL;
+    return g && is_same_string(g->row->name, name) ? g : NULL;
 }
 
 static void parse_view_groups(struct cluster_view *v, const struct problem_facts *f)
 {
-    json_auto_t *crashed = json_index_by(json_object_get(f->status->forecast, "crashed"), "name");
     STATUS_FOREACH (row, f->status->groups) {
         struct view_group g = parse_view_group(row);
-        for (const struct status_row *r = row->member; r; r = r->member)
-            VECTOR_APPEND(g.members, parse_view_resource(v, r, crashed));
         v->has_properties |= row->is_wanted != NOT_KNOWN;
-        const json_t *origin = json_object_get(f->causes, g.name);
+        const json_t *origin = json_object_get(f->causes, row->name);
         if (origin) {
             g.origin = or_exit(malloc(sizeof(*g.origin)));
             *g.origin = parse_view_record(origin);
         }
-        if (g.state == STATE_PENDING)
+        if (has_actual_state(row, "Pending"))
             v->is_busy = true;
         VECTOR_APPEND(v->groups, g);
     }
     VECTOR_FOREACH (g, v->groups)
-        check_first_entry(map_put(v->groups_by_name, g->name, g));
+        check_first_entry(map_put(v->groups_by_name, g->row->name, g));
     VECTOR_FOREACH (incident, v->incidents) {
         struct view_group *g = view_find_group(v, incident->group);
         if (g)
@@ -376,8 +273,8 @@ static void add_maintenance_condition(struct cluster_view *v)
     struct condition c =
         condition_of("maintenance", "maintenance mode: Pacemaker starts, stops and checks nothing");
     bool is_safe = v->staleness == STALE_NO && !v->is_from_files;
-    VECTOR_FOREACH (n, v->nodes) {
-        if (n->state == STATE_DOWN || n->state == STATE_JOINING || n->is_stopping)
+    STATUS_FOREACH (n, v->status->nodes) {
+        if (has_actual_state(n, "Down") || has_actual_state(n, "Joining") || n->is_stopping)
             is_safe = false;
     }
     c.remedy =
@@ -394,6 +291,7 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
     const json_t *gaps = json_object_get(f->history, "gaps");
     const json_t *last_gap = json_array_get(gaps, json_array_size(gaps) - 1);
     *v = (struct cluster_view){
+        .status = s,
         .staleness = parse_staleness(s),
         .stale_since = wait ? json_text_field(wait, "since") : json_text_field(last_gap, "began"),
         .stale_cause = json_text_field(journals, "away_cause"),
@@ -401,7 +299,6 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .corosync_wait = json_text_field(wait, "text"),
         .now_ms = f->now_ms,
         .membership_ms = json_number_field(json_object_get(journals, "timing"), "membership_ms"),
-        .has_forecast = forecast,
         .is_single_machine = json_is_set(s->forecast, "single_machine"),
         .is_forecast_current = json_has_text(s->forecast, "state", "current"),
         .is_forecast_outdated = json_has_text(forecast, "state", "outdated"),
@@ -411,6 +308,7 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .is_from_files = f->is_from_files,
         .down_node = "",
         .groups_by_name = or_exit(map_create()),
+        .crashed = json_index_by(json_object_get(s->forecast, "crashed"), "name"),
         .outage_by_incident = or_exit(map_create()),
         .independent_by_cause = or_exit(map_create()),
         .strings = or_exit(json_array()),
@@ -418,7 +316,10 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
     if (!*v->stale_cause)
         v->stale_cause = json_text_field(journals, "away");
     parse_view_history(v, f);
-    parse_view_nodes(v, s);
+    STATUS_FOREACH (n, s->nodes) {
+        if (!has_actual_state(n, "Up") && !has_actual_state(n, "Paused"))
+            v->down_node = n->name;
+    }
     parse_view_groups(v, f);
 
     parse_view_conditions(v, json_object_get(journals, "conditions"));
@@ -438,14 +339,11 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
 void view_fini(struct cluster_view *v)
 {
     VECTOR_FOREACH (g, v->groups) {
-        free(g->members.items);
         free(g->reasons.items);
         free(g->origin);
     }
     VECTOR_FOREACH (outage, v->outages)
         free(outage->affected.items);
-    free(v->nodes.items);
-    free(v->interfaces.items);
     free(v->groups.items);
     free(v->incidents.items);
     free(v->outages.items);
@@ -453,5 +351,6 @@ void view_fini(struct cluster_view *v)
     map_destroy(v->groups_by_name);
     map_destroy(v->outage_by_incident);
     map_destroy(v->independent_by_cause);
+    json_decref(v->crashed);
     json_decref(v->strings);
 }

@@ -70,37 +70,37 @@ static void raise_staleness(struct problem_list *list)
 
 /* ---- nodes ---- */
 
-static bool is_node_running(const struct view_node *n)
+static bool is_node_running(const struct status_row *n)
 {
-    return n->state == STATE_UP || n->state == STATE_PAUSED;
+    return has_actual_state(n, "Up") || has_actual_state(n, "Paused");
 }
 
 /* While no node runs, Pacemaker is starting and has not seen them yet. */
-static bool was_node_lost(const struct cluster_view *v, const struct view_node *n)
+static bool was_node_lost(const struct cluster_view *v, const struct view_record *outage)
 {
-    if (!n->outage || n->outage->is_planned)
+    if (!outage || outage->is_planned)
         return false;
-    VECTOR_FOREACH (other, v->nodes) {
+    STATUS_FOREACH (other, v->status->nodes) {
         if (is_node_running(other))
             return true;
     }
     return false;
 }
 
-static struct problem *raise_node_problem(struct problem_list *list, const struct view_node *n,
+static struct problem *raise_node_problem(struct problem_list *list, const struct status_row *n,
                                           enum weight weight, const char *kind, const char *words)
 {
     struct problem *p = problem_raise(list, (struct root){ROOT_NODE, n->name}, weight);
     problem_set_cause(p, kind, view_keep(list->view, join_two(n->name, " ", words)));
-    problem_add_line(p, &p->why, n->note);
+    problem_add_line(p, &p->why, n->detail);
     return p;
 }
 
-static struct problem *raise_failed_fencing(struct problem_list *list, const struct view_node *n)
+static struct problem *raise_failed_fencing(struct problem_list *list, const struct status_row *n,
+                                            const struct view_record *outage)
 {
-    const char *words = n->outage->cause == CAUSE_FENCED
-                            ? "must be fenced, and its fencing has FAILED"
-                            : "was lost, and its fencing has FAILED";
+    const char *words = outage->cause == CAUSE_FENCED ? "must be fenced, and its fencing has FAILED"
+                                                      : "was lost, and its fencing has FAILED";
     struct problem *p = raise_node_problem(list, n, WEIGHT_OUTAGE, "node-lost", words);
     char *advice = formatted_text(
         "Repair the fencing device and run 'stonith_admin --reboot %s'. Or switch %s off, and "
@@ -110,23 +110,24 @@ static struct problem *raise_failed_fencing(struct problem_list *list, const str
     return p;
 }
 
-static struct problem *raise_lost_node(struct problem_list *list, const struct view_node *n)
+static struct problem *raise_lost_node(struct problem_list *list, const struct status_row *n,
+                                       const struct view_record *outage)
 {
     const char *words = "was lost";
-    switch (n->fencing) {
+    switch (outage_fencing(outage)) {
     case FENCING_FAILED:
-        return raise_failed_fencing(list, n);
+        return raise_failed_fencing(list, n, outage);
     case FENCING_ORDERED:
         words = "must be fenced";
         break;
     case FENCING_PENDING:
         break;
     case FENCING_NONE:
-        if (n->state == STATE_JOINING)
+        if (has_actual_state(n, "Joining"))
             words = "is joining";
-        else if (n->outage->cause == CAUSE_FENCED)
+        else if (outage->cause == CAUSE_FENCED)
             words = "was fenced";
-        else if (n->outage->cause == CAUSE_STANDBY)
+        else if (outage->cause == CAUSE_STANDBY)
             words = "has not returned from its shutdown";
         break;
     }
@@ -143,51 +144,56 @@ static void add_outage_to_problem(struct problem *p, const struct view_record *o
         problem_add_incident(p, *id);
 }
 
-static bool has_online_resource(const struct cluster_view *v, const struct view_node *n)
+static bool has_online_resource(const struct cluster_view *v, const struct status_row *n)
 {
     VECTOR_FOREACH (g, v->groups) {
-        VECTOR_FOREACH (r, g->members) {
-            if (r->state == STATE_ONLINE && is_same_string(r->node, n->name))
+        MEMBER_FOREACH (r, g->row) {
+            if (has_actual_state(r, "Online") && is_same_string(member_node(v, r), n->name))
                 return true;
         }
     }
     return false;
 }
 
-static void raise_down_node(struct problem_list *list, const struct view_node *n)
+static void raise_down_node(struct problem_list *list, const struct status_row *n)
 {
+    const struct view_record *outage = view_find_outage(list->view, n->name);
     struct problem *p;
-    if (was_node_lost(list->view, n)) {
-        p = raise_lost_node(list, n);
+    if (was_node_lost(list->view, outage)) {
+        p = raise_lost_node(list, n, outage);
         p->is_node_lost = true;
-        p->fencing = n->fencing;
+        p->fencing = outage_fencing(outage);
     } else {
         /* Pacemaker has died, and no other node is left to notice that. */
         const bool is_unwatched =
-            n->outage && !n->outage->is_planned && has_online_resource(list->view, n);
-        const enum weight weight = n->outage && !is_unwatched ? WEIGHT_PASSING : WEIGHT_WEAKNESS;
-        const char *words = n->state == STATE_JOINING ? "is joining" : "is down";
+            outage && !outage->is_planned && has_online_resource(list->view, n);
+        const enum weight weight = outage && !is_unwatched ? WEIGHT_PASSING : WEIGHT_WEAKNESS;
+        const char *words = has_actual_state(n, "Joining") ? "is joining" : "is down";
         p = raise_node_problem(list, n, weight, "node-down", words);
         if (is_unwatched)
             problem_add_line(p, &p->advice,
                              "Start Pacemaker there: nothing monitors its resources.");
     }
-    if (n->outage)
-        add_outage_to_problem(p, n->outage);
+    if (outage)
+        add_outage_to_problem(p, outage);
 }
 
-static void examine_node(struct problem_list *list, const struct view_node *n)
+static void examine_node(struct problem_list *list, const struct status_row *n)
 {
     if (!is_node_running(n)) {
         raise_down_node(list, n);
         return;
     }
-    if (n->state == STATE_PAUSED)
+    if (has_actual_state(n, "Paused"))
         raise_node_problem(list, n, WEIGHT_NOTE, "node-paused", "is paused");
     /* A service whose disk fails leaves the others, and cannot tell them why. */
-    if (n->lacks_service && list->view->staleness == STALE_NO) {
+    const json_t *journal =
+        json_find(json_object_get(list->view->status->journals, "nodes"), "name", n->name);
+    const bool has_diverged = json_has_text(journal, "state", "other history");
+    if ((has_diverged || json_has_text(journal, "state", "absent")) &&
+        list->view->staleness == STALE_NO) {
         struct condition c = condition_of(
-            "journal-absent", n->has_diverged
+            "journal-absent", has_diverged
                                   ? "its journal and the leader's have diverged"
                                   : "clusportd is not running there, or cannot use its journal");
         c.node = n->name;
@@ -201,26 +207,27 @@ static void examine_node(struct problem_list *list, const struct view_node *n)
 static bool is_link_lost_with_node(const struct cluster_view *v, const char *node)
 {
     size_t count = 0;
-    VECTOR_FOREACH (i, v->interfaces)
-        count += is_same_string(i->node, node);
+    STATUS_FOREACH (i, v->status->interfaces)
+        count += is_same_string(i->owner, node);
     return count == 1;
 }
 
-static void examine_interface(struct problem_list *list, const struct view_interface *i)
+static void examine_interface(struct problem_list *list, const struct status_row *i)
 {
     const struct cluster_view *v = list->view;
-    const bool is_device = i->state == STATE_FAILED; /* of a single machine, which needs none */
-    if (i->state == STATE_UP || i->state == STATE_UNAVAILABLE ||
-        (!is_device && is_link_lost_with_node(v, i->node)))
+    const bool is_device =
+        has_actual_state(i, "Failed"); /* of a single machine, which needs none */
+    if (has_actual_state(i, "Up") || has_actual_state(i, "Unavailable") ||
+        (!is_device && is_link_lost_with_node(v, i->owner)))
         return;
-    struct root root = {ROOT_LINK, i->network};
+    struct root root = {ROOT_LINK, i->parent};
     if (strncmp(root.name, "link ", strlen("link ")) == 0)
         root.name += strlen("link ");
     struct problem *p = problem_raise(list, root, is_device ? WEIGHT_NOTE : WEIGHT_WEAKNESS);
-    char *cause = formatted_text("%s%s is down", is_device ? "" : "Corosync's ", i->network);
+    char *cause = formatted_text("%s%s is down", is_device ? "" : "Corosync's ", i->parent);
     problem_set_cause(p, "link", view_keep(v, cause));
     problem_add_affected(
-        p, (struct affected){AFFECTED_INTERFACE, i->name, EFFECT_FAILED, i->state_name, ""});
+        p, (struct affected){AFFECTED_INTERFACE, i->name, EFFECT_FAILED, i->state, ""});
     if (!is_device)
         problem_add_line(
             p, &p->advice,
@@ -246,9 +253,9 @@ json_t *problems_derive(const struct problem_facts *facts)
     view_parse(&view, facts);
     struct problem_list list = {.view = &view, .places = or_exit(json_object())};
     raise_staleness(&list);
-    VECTOR_FOREACH (n, view.nodes)
+    STATUS_FOREACH (n, facts->status->nodes)
         examine_node(&list, n);
-    VECTOR_FOREACH (i, view.interfaces)
+    STATUS_FOREACH (i, facts->status->interfaces)
         examine_interface(&list, i);
     raise_conditions(&list, true);
     raise_group_problems(&list);

@@ -12,7 +12,8 @@
 /* Derives what is wrong now, without I/O. A problem groups the conditions and states that have the
  * same root cause. clusport-status(1) describes the result.
  *
- *   parse.c       reads the facts into the structs of view.h
+ *   parse.c       reads the service's JSON into the structs of view.h
+ *   rows.c        says what a row of the status means
  *   roots.c       traces a group's trouble to its root
  *   problems.c    raises the problems of the cluster, its nodes and its links
  *   groups.c      raises those of the groups

@@ -7,25 +7,14 @@ static const struct root unknown_root = {ROOT_UNKNOWN, ""};
 
 static bool is_node_away(const struct cluster_view *v, const char *name)
 {
-    const enum view_state state = view_node_state(v, name);
-    return state == STATE_DOWN || state == STATE_JOINING;
-}
-
-bool is_member_missing(const struct view_resource *r)
-{
-    return r->state == STATE_FAILED || (r->state != STATE_ONLINE && r->is_wanted);
-}
-
-bool has_member_failed(const struct view_resource *r)
-{
-    return r->state == STATE_FAILED || r->has_crashed;
+    return has_node_state(v, name, "Down") || has_node_state(v, name, "Joining");
 }
 
 /* ---- by the forecast ---- */
 
 bool is_forecast_a_problem(const struct cluster_view *v)
 {
-    if (!v->has_forecast || v->is_forecast_current || v->staleness != STALE_NO)
+    if (!v->status->has_forecast || v->is_forecast_current || v->staleness != STALE_NO)
         return false;
     /* Each incident outdates the forecast. */
     const bool has_incident = *v->down_node || v->incidents.count > 0;
@@ -116,7 +105,7 @@ struct root trace_forecast(const struct cluster_view *v, const struct view_group
 
     const bool lacks_votes = find_group_reason(g, OBSTACLE_QUORUM);
     if (!lacks_votes && !find_group_reason(g, OBSTACLE_FENCING))
-        return (struct root){ROOT_GROUP, g->name};
+        return (struct root){ROOT_GROUP, g->row->name};
     if (lacks_votes && lacks_quorum_device(v))
         return (struct root){ROOT_CLUSTER, "quorum-device"};
     const struct view_reason *absent = find_group_reason(g, OBSTACLE_DOWN);
@@ -145,7 +134,7 @@ static struct root trace_incident(const struct cluster_view *v, const struct dia
     if (d->origin && d->cause == CAUSE_RESOURCE_FAILED)
         return (struct root){ROOT_GROUP, d->origin->group};
     if (d->failed)
-        return (struct root){ROOT_GROUP, d->group->name};
+        return (struct root){ROOT_GROUP, d->group->row->name};
     const struct view_record *outage = find_causing_outage(v, d);
     if (outage)
         return (struct root){ROOT_NODE, outage->node};
@@ -172,15 +161,15 @@ static struct root trace_group(const struct cluster_view *v, const struct diagno
         return (struct root){ROOT_NODE, d->down_node};
     if (d->is_fence_device && *v->down_node)
         return (struct root){ROOT_NODE, v->down_node};
-    if (d->group->is_blocked)
+    if (d->group->row->down)
         return trace_forecast(v, d->group);
     if (d->is_down && !d->is_stuck && !d->incident)
         return (struct root){ROOT_CLUSTER, "pending"};
-    VECTOR_FOREACH (r, d->group->members) {
-        if (!d->is_down && is_member_missing(r) && view_node_state(v, r->node) == STATE_PAUSED)
-            return (struct root){ROOT_NODE, r->node};
+    MEMBER_FOREACH (r, d->group->row) {
+        if (!d->is_down && is_member_missing(r) && has_node_state(v, member_node(v, r), "Paused"))
+            return (struct root){ROOT_NODE, member_node(v, r)};
     }
-    return (struct root){ROOT_GROUP, d->group->name};
+    return (struct root){ROOT_GROUP, d->group->row->name};
 }
 
 /* ---- the diagnosis ---- */
@@ -196,35 +185,36 @@ static void choose_explaining_incidents(const struct cluster_view *v, struct dia
         map_get_number(v->independent_by_cause, (uint64_t)d->origin->id);
     if (other)
         d->origin = other;
-    else if (!d->group->is_blocked)
+    else if (!d->group->row->down)
         d->incident = d->origin = NULL;
 }
 
 static void diagnose_members(const struct cluster_view *v, struct diagnosis *d)
 {
-    d->is_fence_device = d->group->members.count > 0;
-    VECTOR_FOREACH (r, d->group->members) {
-        if (!r->is_fence_device)
+    d->is_fence_device = d->group->row->member != NULL;
+    MEMBER_FOREACH (r, d->group->row) {
+        if (!status_is_fence_device(r))
             d->is_fence_device = false;
-        if (r->is_degraded)
+        if (is_member_degraded(v, r))
             d->is_degraded = true;
-        if (is_member_missing(r) && is_node_away(v, r->node))
-            d->down_node = r->node;
-        else if (!d->failed && has_member_failed(r))
+        if (is_member_missing(r) && is_node_away(v, member_node(v, r)))
+            d->down_node = member_node(v, r);
+        else if (!d->failed && has_member_failed(v, r))
             d->failed = r;
     }
 }
 
 /* A clone serves on without an instance, unless that was its primary or its last one. */
-static bool has_crash_ended_service(const struct view_group *g)
+static bool has_crash_ended_service(const struct cluster_view *v, const struct view_group *g)
 {
     bool has_crash = false, has_survivor = false;
-    VECTOR_FOREACH (r, g->members) {
-        if (r->has_crashed && (!r->is_instance || r->is_promoted))
+    MEMBER_FOREACH (r, g->row) {
+        if (has_member_crashed(v, r) &&
+            (!is_clone_instance(v, r) || is_online_with(r, CLUSPORT_STATUS_PROMOTED)))
             return true;
-        if (r->has_crashed)
+        if (has_member_crashed(v, r))
             has_crash = true;
-        else if (r->state == STATE_ONLINE)
+        else if (has_actual_state(r, "Online"))
             has_survivor = true;
     }
     return has_crash && !has_survivor;
@@ -232,28 +222,28 @@ static bool has_crash_ended_service(const struct view_group *g)
 
 static bool group_lacks_member(const struct view_group *g)
 {
-    VECTOR_FOREACH (r, g->members) {
+    MEMBER_FOREACH (r, g->row) {
         if (is_member_missing(r))
             return true;
     }
     return false;
 }
 
-static bool is_down_by_states(const struct view_group *g)
+static bool is_down_by_states(const struct cluster_view *v, const struct view_group *g)
 {
-    if (g->state == STATE_FAILED || has_crash_ended_service(g))
+    if (has_actual_state(g->row, "Failed") || has_crash_ended_service(v, g))
         return true;
-    if (g->state == STATE_ONLINE || g->is_stopped_by_design)
+    if (has_actual_state(g->row, "Online") || g->row->is_stopped_by_design)
         return false;
-    return g->is_blocked || (g->is_wanted && group_lacks_member(g));
+    return g->row->down || (g->row->is_wanted == KNOWN_TRUE && group_lacks_member(g));
 }
 
 static bool is_diagnosed_down(const struct cluster_view *v, const struct diagnosis *d)
 {
     const struct view_group *g = d->group;
     /* The forecast lags behind a request to stop. */
-    const bool is_unwanted = v->has_properties && !g->is_wanted;
-    if (is_unwanted && g->state == STATE_OFFLINE && !group_lacks_member(g))
+    const bool is_unwanted = v->has_properties && g->row->is_wanted != KNOWN_TRUE;
+    if (is_unwanted && has_actual_state(g->row, "Offline") && !group_lacks_member(g))
         return false;
     switch (g->health) {
     case HEALTH_WHOLE:
@@ -262,27 +252,27 @@ static bool is_diagnosed_down(const struct cluster_view *v, const struct diagnos
     case HEALTH_DOWN:
         return true;
     case HEALTH_OFFLINE: /* maintenance does not end an outage */
-        return g->is_blocked && d->incident && !d->incident->is_planned;
+        return g->row->down && d->incident && !d->incident->is_planned;
     case HEALTH_UNKNOWN:
         break;
     }
-    return is_down_by_states(g);
+    return is_down_by_states(v, g);
 }
 
 static bool is_group_stuck(const struct cluster_view *v, const struct view_group *g)
 {
-    if (g->state == STATE_PENDING)
-        return v->is_forecast_current && g->is_blocked;
-    if (g->state == STATE_FAILED || g->is_blocked)
+    if (has_actual_state(g->row, "Pending"))
+        return v->is_forecast_current && g->row->down;
+    if (has_actual_state(g->row, "Failed") || g->row->down)
         return true;
     /* Without a forecast, a group is stuck if nothing at all is starting or stopping. */
-    return !v->has_forecast && !v->is_busy && v->staleness == STALE_NO;
+    return !v->status->has_forecast && !v->is_busy && v->staleness == STALE_NO;
 }
 
 /* A failure from before the incident is an obstacle, and not why the group went down. */
-static bool is_failure_older(const struct diagnosis *d)
+static bool is_failure_older(const struct cluster_view *v, const struct diagnosis *d)
 {
-    return d->is_down && d->failed && !has_crash_ended_service(d->group) && d->incident &&
+    return d->is_down && d->failed && !has_crash_ended_service(v, d->group) && d->incident &&
            d->incident->is_without_failure && d->cause != CAUSE_UNKNOWN &&
            d->cause != CAUSE_RESOURCE_FAILED;
 }
@@ -297,7 +287,7 @@ struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_
         d.is_degraded = true;
     d.is_down = is_diagnosed_down(v, &d);
     d.is_stuck = is_group_stuck(v, g);
-    d.has_old_failure = is_failure_older(&d);
+    d.has_old_failure = is_failure_older(v, &d);
     /* A single machine plans no other failure, and the next one begins a new incident. */
     d.is_upgrade = v->is_single_machine && d.cause == CAUSE_RESOURCE_FAILED && d.incident &&
                    d.incident->is_planned;

@@ -3,6 +3,7 @@
 #define CLI_PROBLEMS_ROOTS_H
 
 #include "cli/problems/list.h"
+#include "cli/problems/rows.h"
 
 /* A diagnosis describes the current fault of a group. All pointers but `group` may be NULL. */
 struct diagnosis {
@@ -11,7 +12,7 @@ struct diagnosis {
     const struct view_record *incident, *origin;
     enum incident_cause cause; /* cause of `origin`, or CAUSE_UNKNOWN */
     /* a member that has failed itself, rather than lost its node */
-    const struct view_resource *failed;
+    const struct status_row *failed;
     const char *down_node; /* a node that is down and hosted one of the missing members */
     bool is_fence_device, is_down, is_degraded;
     bool has_old_failure; /* a member had failed before the incident; `failed` is then NULL */
@@ -26,8 +27,6 @@ struct root trace_forecast(const struct cluster_view *v, const struct view_group
 /* Returns whether the forecast is not current, and no other problem explains that. */
 bool is_forecast_a_problem(const struct cluster_view *v);
 const struct view_reason *find_group_reason(const struct view_group *g, enum view_obstacle kind);
-bool has_member_failed(const struct view_resource *r);
-bool is_member_missing(const struct view_resource *r);
 /* Returns whether the reason keeps all groups away from its node. */
 bool reason_closes_node(const struct view_reason *reason);
 

@@ -11,7 +11,7 @@
 #include "cli/problems/problems.h"
 #include "cli/text/text.h"
 
-/* The view holds what this node knows about the cluster. Its strings are borrowed from the facts; a
+/* The view adds to the rows of the status what the service's JSON says. Its strings are borrowed from the facts; a
  * missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum,
  * except for an incident's cause. */
 
@@ -36,19 +36,6 @@ static inline bool is_same_string(const char *a, const char *b)
 {
     return strcmp(a, b) == 0;
 }
-
-enum view_state {
-    STATE_OTHER,
-    STATE_UP,
-    STATE_PAUSED,
-    STATE_JOINING,
-    STATE_DOWN,
-    STATE_ONLINE,
-    STATE_OFFLINE,
-    STATE_PENDING,
-    STATE_FAILED,
-    STATE_UNAVAILABLE,
-};
 
 enum view_health { HEALTH_UNKNOWN, HEALTH_WHOLE, HEALTH_DEGRADED, HEALTH_DOWN, HEALTH_OFFLINE };
 
@@ -104,29 +91,6 @@ struct view_record {
     VECTOR(int64_t) affected; /* the incidents of an outage */
 };
 
-struct view_node {
-    const char *name, *note;
-    enum view_state state;
-    enum view_fencing fencing;        /* state of the node's outstanding fencing */
-    const struct view_record *outage; /* or NULL */
-    bool lacks_service;               /* its clusportd keeps no copy of the journal */
-    bool is_stopping;                 /* Pacemaker is shutting down there */
-    bool has_diverged; /* the node lacks the service because its journal has a different history */
-};
-
-struct view_interface {
-    const char *name, *node, *network, *state_name;
-    enum view_state state;
-};
-
-struct view_resource {
-    const char *name, *node, *note, *state_name;
-    enum view_state state;
-    bool is_wanted, is_fence_device, is_instance;
-    bool is_promoted, is_degraded, needs_restart; /* only while it is online */
-    bool has_crashed; /* the process is gone, but no monitor has noticed yet */
-};
-
 /* Why a group cannot run, now or after the loss of its node. */
 struct view_reason {
     enum view_obstacle kind;
@@ -136,30 +100,22 @@ struct view_reason {
 };
 
 struct view_group {
-    const char *name, *note;
-    enum view_state state;
+    const struct status_row *row;
     enum view_health health;
-    bool is_wanted;
-    VECTOR(struct view_resource) members;
     const struct view_record *incident; /* its open incident, or NULL */
     struct view_record *origin; /* first incident with the same cause as `incident`, or NULL */
-
-    /* These come from the forecast. */
-    bool is_at_risk, is_stopped_by_design;
-    bool is_blocked; /* Pacemaker will not start it, and `blocked_by` says why */
-    const char *blocked_by, *forecast;
-    const char *awaited_node; /* drained node to which the group is deliberately bound */
+    const char *forecast;       /* its summary */
     VECTOR(struct view_reason) reasons;
     bool has_crash_condition;
 };
 
 struct cluster_view {
-    VECTOR(struct view_node) nodes;
-    VECTOR(struct view_interface) interfaces;
+    const struct cluster_status *status;
     VECTOR(struct view_group) groups;
     VECTOR(struct view_record) incidents, outages;
     VECTOR(struct condition) conditions;
     struct map *groups_by_name;
+    json_t *crashed; /* the forecast's entries for processes that are gone, by resource */
     /* These two have the ids of incidents as keys. */
     struct map *outage_by_incident;   /* the first outage that has affected it */
     struct map *independent_by_cause; /* its first sequel whose own cause is no dependency */
@@ -168,9 +124,9 @@ struct cluster_view {
     const char *stale_since, *stale_cause, *stale_remedy, *corosync_wait;
     int64_t now_ms, membership_ms;
 
-    bool has_forecast, is_forecast_current, is_forecast_outdated;
+    bool is_forecast_current, is_forecast_outdated;
     const char *forecast_state, *forecast_note;
-    bool has_properties; /* properties were read; otherwise every `is_wanted` is false */
+    bool has_properties; /* properties were read; otherwise nothing is known to be wanted */
     bool is_in_maintenance, is_from_files, is_single_machine;
     bool is_busy;          /* a group is starting or stopping */
     const char *down_node; /* any node that is down */
@@ -189,6 +145,7 @@ struct condition condition_of(const char *kind, const char *text);
 const struct view_record *view_find_outage(const struct cluster_view *v, const char *node);
 /* Returns NULL if there is none. */
 struct view_group *view_find_group(const struct cluster_view *v, const char *name);
-enum view_state view_node_state(const struct cluster_view *v, const char *node);
+/* Returns the state of the node's outstanding fencing. `outage` may be NULL. */
+enum view_fencing outage_fencing(const struct view_record *outage);
 
 #endif
