@@ -12,6 +12,7 @@ from pathlib import Path
 import clusport
 
 WEB = "resource/web-*"
+RELOAD_LIMIT_S = 20
 
 
 def read_backend(cluster: clusport.Cluster) -> str:
@@ -30,10 +31,13 @@ def read_backend(cluster: clusport.Cluster) -> str:
 file, new, loaded = (Path(sys.argv[1] + suffix) for suffix in ("", ".new", ".loaded"))
 with clusport.Cluster() as cluster:
     for _ in cluster.watch("resource.*", objects=WEB, initial=True).batches():
-        text = read_backend(cluster)
-        if not loaded.exists() or loaded.read_text() != text:
-            loaded.unlink(missing_ok=True)  # if the reload fails, the next start repeats it
+        while (text := read_backend(cluster)) != (loaded.read_text() if loaded.exists() else None):
+            loaded.unlink(missing_ok=True)
             new.write_text(text)
             new.replace(file)
-            subprocess.run(sys.argv[2:], check=True)
-            loaded.write_text(text)
+            try:
+                subprocess.run(sys.argv[2:], check=True, timeout=RELOAD_LIMIT_S)
+                loaded.write_text(text)
+            except subprocess.SubprocessError as error:  # a reload that fails or hangs is repeated
+                print(error, file=sys.stderr)
+                time.sleep(1)
