@@ -191,6 +191,21 @@ class Owners(SharedDisks):
                       "--accept-data-loss")
         self.assertEqual(self.hosts("/run/dd"), ["node1"])
 
+    def test_name_is_not_the_id_in_pacemaker(self):
+        """Another resource has taken over the disk's former name."""
+        device = self.share_disk("first")
+        self.own_group("named", "first", "Physical Disk", f"Device={device}",
+                       "Directory=/run/first")
+        self.clusport("node1", "resource", "rename", "first", "Cluster Disk 1")
+        self.own_group("heir", "first", "ocf:pacemaker:Dummy")
+        self.clusport("node1", "group", "online", "named", "--node", "node1", "--wait")
+        self.hold("node1", device, "os.O_WRONLY")
+        self.attempt("node1", "group", "move", "named", "--node", "node2", "--wait")
+        self.settle()
+        self.assertEqual(self.hosts("/run/first"), [])
+        self.assertIn("has the device open for writing on node1",
+                      self.attempt("node2", "status").stdout)
+
     def test_override_for_another_group_accepts_no_writer(self):
         device = self.share_disk("idle")
         self.own_group("gidle", "idle", "Physical Disk", f"Device={device}", "Directory=/run/idle")

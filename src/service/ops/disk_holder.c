@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/json_text.h"
 #include "base/text.h"
@@ -28,6 +29,19 @@ static void on_holder_found(struct replication_call *call, uint32_t code, const 
     request_reply(c->request, code ? code : request_set_text(c->request, text, &a->holder));
 }
 
+/* An agent knows only Pacemaker's id, which differs from a name that has a space or has changed. */
+static const struct resource *find_resource_of_agent(const struct model *m, const char *instance)
+{
+    const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
+        const struct resource *r = e->value;
+        const struct property *id = property_find(&r->o.private_, "Pacemaker.id");
+        if (strcmp(id && id->format == PROPERTY_SZ ? id->data : r->o.name, instance) == 0)
+            return r;
+    }
+    return NULL;
+}
+
 static const struct node *find_last_mounting_node(const struct model *m, const struct resource *r)
 {
     char id[16];
@@ -42,7 +56,7 @@ PRIVATE_OPERATION(FindDiskHolder)
     uint32_t code = request_check_access(r, ACCESS_ALL);
     if (code)
         return code;
-    const struct resource *disk = model_resource(request_model(r), a->resource_id);
+    const struct resource *disk = find_resource_of_agent(request_model(r), a->resource_id);
     const struct node *n = disk ? find_last_mounting_node(request_model(r), disk) : NULL;
     if (!n || text_equal(n->o.name, r->service->options->node_name)) {
         request_reply(r, request_set_text(r, "", &a->holder));
