@@ -62,6 +62,19 @@ static int read_units_to_stop(struct unit_operation *u)
     return unit_walk_begin(&u->walk, u->bus, u->unit, &unit_query_stop, on_units_to_stop_read);
 }
 
+/* systemd would stop the healthy units that require the wrapper, and our start would not bring them
+ * back. A running part needs the ordinary job, because it may refuse a stop of its own. */
+static void on_failed_unit_read(struct unit_walk *w, const sd_bus_error *error)
+{
+    struct unit_operation *u = container_of(w, struct unit_operation, walk);
+
+    u->stops_alone = !error && units_begin_with_wrapper(w->units);
+    for (size_t i = 1; u->stops_alone && i < json_array_size(w->units); i++)
+        u->stops_alone = !unit_is_running_part(json_array_get(w->units, i));
+    if (call_manager(u) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
 static void continue_unit_stop(struct unit_operation *u)
 {
     if (!u->stopped)
@@ -273,19 +286,22 @@ static int on_job_created(sd_bus_message *m, void *userdata, sd_bus_error *error
 
 int begin_unit_job(struct unit_operation *u)
 {
+    if (u->o.kind != OPERATION_STOP)
+        return order_unit(u) ? 0 : reset_and_start_unit(u);
     /* A job that ignores dependencies does not wait for the parts that stop first. */
-    if (u->o.kind == OPERATION_STOP)
-        return runner_is_shutting_down(u->o.runner) ? read_units_to_stop(u) : call_manager(u);
-    return order_unit(u) ? 0 : reset_and_start_unit(u);
+    if (runner_is_shutting_down(u->o.runner))
+        return read_units_to_stop(u);
+    if (u->o.care == CARE_CLEANUP)
+        return unit_walk_begin(&u->walk, u->bus, u->unit, &unit_query_parts, on_failed_unit_read);
+    return call_manager(u);
 }
 
 static int call_manager(struct unit_operation *u)
 {
     const bool is_start = u->o.kind == OPERATION_START;
-    const bool ignores_order = !is_start && runner_is_shutting_down(u->o.runner);
+    const bool is_alone = !is_start && (u->stops_alone || runner_is_shutting_down(u->o.runner));
 
     return sd_bus_call_method_async(u->bus, &u->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                     is_start ? "StartUnit" : "StopUnit", on_job_created, u, "ss",
-                                    unit_of_job(u),
-                                    ignores_order ? "ignore-dependencies" : "replace");
+                                    unit_of_job(u), is_alone ? "ignore-dependencies" : "replace");
 }

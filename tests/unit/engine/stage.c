@@ -142,8 +142,12 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
      const struct resource_type *type)
 {
     static const char *const kinds[] = {"start", "stop", "look at", "check", "probe"};
-    static const char *const cares[] = {"", ", minding the package", ", until it stays up",
-                                        ", minding systemd", ", minding its own packages"};
+    static const char *const cares[] = {"",
+                                        ", minding the package",
+                                        ", until it stays up",
+                                        ", minding systemd",
+                                        ", minding its own packages",
+                                        ""};
     const struct property *setting = property_find(&task->properties, "Setting");
     const int refusal = the.refusal;
     char limit[32] = "";
