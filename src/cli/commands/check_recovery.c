@@ -7,7 +7,6 @@
 
 #include "base/shell_words.h"
 #include "cli/objects/group_details.h"
-#include "cli/objects/object.h"
 #include "cli/text/text.h"
 
 /* This file follows the rule of the cluster's property WatchResources, which clusport-cluster(1)
@@ -26,8 +25,7 @@ static bool is_in_selection(const struct buffer *words, const struct status_row 
 static const char *recall_group_kind(HCLUSTER cluster, const char *name, json_t *known)
 {
     if (!json_object_get(known, name)) {
-        _cleanup_object_ struct cli_object o = cli_object_find(cluster, CLI_GROUP, name);
-        char *kind = pacemaker_kind(o.group);
+        char *kind = pacemaker_kind(cluster, name);
         json_object_set_new(known, name, json_string(kind ? kind : ""));
         free(kind);
     }

@@ -140,7 +140,7 @@ static struct exported_type *find_exported_type(struct export_values *v, const c
         return t;
     t = or_exit(malloc(sizeof(*t)));
     *t = (struct exported_type){.definition = read_type_definition(v->cli, name),
-                                .declared = ask_declared_properties(v->cli, name),
+                                .declared = ask_resource_formats(v->cli, name, false),
                                 .properties = or_exit(map_create())};
     t->secrets = or_exit(type_secrets_read(t->definition));
     JSON_FOREACH (entry, json_object_get(t->definition, "properties"))
@@ -157,7 +157,7 @@ static const struct exported_property *find_exported_property(struct exported_ty
     const json_t *entry = find_type_property(t->definition, name);
     p = or_exit(malloc(sizeof(*p)));
     *p = (struct exported_property){
-        .is_declared = entry && has_property_of(t->declared, name),
+        .is_declared = entry && find_property_of(t->declared, name),
         .usual = json_object_get(entry, "default"),
         .is_secret = type_secrets_have(t->secrets, name),
         .is_command = name_is_command(name) || type_property_is_command(entry),

@@ -14,7 +14,6 @@
 #include "cli/objects/listing.h"
 #include "cli/objects/look_alike.h"
 #include "cli/objects/object.h"
-#include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
 #include "cli/objects/shown_properties.h"
 #include "cli/options.h"
@@ -22,20 +21,9 @@
 #include "cli/requests/object_verbs.h"
 #include "cli/requests/waiting.h"
 #include "cli/text/diagnostics.h"
-#include "cli/text/names.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
-
-static json_t *describe_group(const struct cli_object *o)
-{
-    WCHAR node[256] = L"";
-    DWORD size = 256;
-    CLUSTER_GROUP_STATE state = GetClusterGroupState(o->group, node, &size);
-    return or_exit(json_pack("{s:s, s:s, s:o, s:o}", "name", o->name, "state",
-                             group_state_name((DWORD)state), "owner", json_wide(node), "resources",
-                             cli_object_resource_names(o)));
-}
 
 static int verb_group_list(struct cli *cli, int argc, char **argv)
 {
@@ -53,16 +41,20 @@ static int verb_group_list(struct cli *cli, int argc, char **argv)
 
 static json_t *group_details(struct cli *cli, const char *name)
 {
+    static const struct keyed_part parts[] = {
+        {"name", ClusportPartName},
+        {"state", ClusportPartState},
+        {"owner", ClusportPartOwner},
+        {"resources", ClusportPartResources},
+        {"preferred_owners"},
+        {"starts_after", ClusportPartProviders},
+        {"properties", ClusportPartPrivate, "properties_digits"},
+        {"common", ClusportPartCommon, "common_digits"},
+        {}};
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, name);
-    if (!o.handle)
-        return NULL;
-    json_t *j = describe_group(&o);
-    json_object_set_new(j, "name", ask_text(o.group, CLUSCTL_GROUP_GET_NAME));
-    json_object_set_new(j, "preferred_owners",
-                        cli_object_related_names(&o, CLUSTER_GROUP_ENUM_NODES));
-    json_object_set_new(j, "starts_after", group_provider_groups(o.group));
-    add_properties(j, "properties", o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
-    add_properties(j, "common", o.group, CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
+    json_t *j = o.handle ? cli_object_details(cli, &o, parts) : NULL;
+    if (j)
+        json_put(j, "preferred_owners", cli_object_related_names(&o, CLUSTER_GROUP_ENUM_NODES));
     return j;
 }
 
@@ -75,7 +67,7 @@ static int verb_group_show(struct cli *cli, int argc, char **argv)
  * make. */
 static int keep_existing_group(struct cli *cli, const struct cli_object *o)
 {
-    char *kind = pacemaker_kind(o->group);
+    char *kind = pacemaker_kind(cli->cluster, o->id);
     const int exit_code =
         kind ? cli_fail(cli, ERROR_SUCCESS,
                         "'%s' exists as a %s that Pacemaker's tools have configured; choose "
@@ -163,8 +155,8 @@ static int delete_resources(struct cli *cli, const struct cli_object *group)
  * stop them, but not delete them. */
 static int empty_group(struct cli *cli, const struct cli_object *o)
 {
-    if (runs_on_several_nodes(o->group)) {
-        json_t *properties = ask_properties(o->group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
+    if (runs_on_several_nodes(cli->cluster, o->id)) {
+        json_t *properties = cli_object_part(o, ClusportPartPrivate);
         const char *id = json_string_value(json_object_get(properties, "Pacemaker.id"));
         const int exit_code =
             cli_fail(cli, ERROR_SUCCESS,
@@ -241,12 +233,11 @@ static int verb_group_set(struct cli *cli, int argc, char **argv)
     struct scoped_items given = {.items = argv + 2, .count = argc - 2};
     if (sort_group_properties(cli, &given) != 0)
         return EXIT_USAGE;
-    const int verdict = preview_scoped_items(cli, o.handle, CLUS_OBJECT_GROUP, &given, false);
+    const int verdict = preview_scoped_items(cli, &o, &given, false);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     char *failure = formatted_text("cannot change group '%s'", o.name);
-    const int exit_code =
-        change_scoped_items(cli, o.handle, CLUS_OBJECT_GROUP, &given, false, failure);
+    const int exit_code = change_scoped_items(cli, &o, &given, false, failure);
     free(failure);
     return exit_code == EXIT_DONE ? print_done(cli, "set", o.name) : exit_code;
 }
@@ -260,23 +251,14 @@ static int verb_group_owners(struct cli *cli, int argc, char **argv)
     const int verdict = preview_owners(cli, &o, argc - 2, argv + 2);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    int count = argc - 2, opened = 0, exit_code = EXIT_ERROR;
-    HNODE *nodes = or_exit(calloc((size_t)count, sizeof(HNODE)));
-    while (opened < count &&
-           (nodes[opened] = cli_object_open(cli, CLI_NODE, argv[2 + opened]).node))
-        opened++;
-    if (opened == count) {
-        char *names = join_arguments(count, argv + 2);
-        const DWORD r = SetClusterGroupNodeList(o.group, (DWORD)count, nodes);
-        exit_code = r == ERROR_SUCCESS ? print_done_as(cli, "has these preferred owners", o.name,
-                                                       "prefers %s", names)
-                                       : cli_fail(cli, r, "cannot set the owners of '%s'", o.name);
-        free(names);
-    }
-    while (opened > 0)
-        CloseClusterNode(nodes[--opened]);
-    free(nodes);
-    return exit_code;
+    _cleanup_(close_named_nodes) HNODE *nodes = open_named_nodes(cli, argc - 2, argv + 2);
+    if (!nodes)
+        return EXIT_ERROR;
+    _cleanup_free_ char *names = join_arguments(argc - 2, argv + 2);
+    const DWORD r = SetClusterGroupNodeList(o.group, (DWORD)argc - 2, nodes);
+    return r == ERROR_SUCCESS
+               ? print_done_as(cli, "has these preferred owners", o.name, "prefers %s", names)
+               : cli_fail(cli, r, "cannot set the owners of '%s'", o.name);
 }
 
 static int verb_group_depend(struct cli *cli, int argc, char **argv)

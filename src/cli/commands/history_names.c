@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "base/macro.h"
-#include "cli/objects/enums.h"
 #include "cli/objects/object.h"
+#include "cli/objects/reading.h"
 #include "cli/session/answer.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/suggest.h"
@@ -38,8 +38,8 @@ static bool is_past_name(HCLUSTER cluster, const char *name, DWORD flags)
 static void suggest_history_name(struct cli *cli, struct suggestion *s)
 {
     DWORD error;
-    json_t *names =
-        cluster_names(cli, CLUSTER_ENUM_GROUP | CLUSTER_ENUM_RESOURCE | CLUSTER_ENUM_NODE);
+    json_t *names = read_object_names(cli->cluster, CLUSTER_ENUM_GROUP | CLUSTER_ENUM_RESOURCE |
+                                                        CLUSTER_ENUM_NODE);
     json_t *incidents = fetch_incidents(
         cli->cluster, (CLUSPORT_INCIDENT_FILTER){.dwNewest = SUGGESTED_INCIDENTS}, NULL, &error);
     json_t *each;

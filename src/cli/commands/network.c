@@ -1,67 +1,53 @@
 /* SPDX-License-Identifier: MIT */
-#include <stdlib.h>
-
 #include <clusapi.h>
 #include <jansson.h>
 
+#include "base/macro.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/objects/enums.h"
 #include "cli/objects/last_error.h"
-#include "cli/objects/properties.h"
-#include "cli/text/names.h"
+#include "cli/objects/reading.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
 
-static json_t *describe_network(struct cli *cli, const char *name)
-{
-    WCHAR *wide = wide_from_text(name);
-    HNETWORK network = OpenClusterNetwork(cli->cluster, wide);
-    free(wide);
-    if (!network)
-        return NULL;
-    WCHAR id[64] = L"";
-    DWORD size = 64;
-    GetClusterNetworkId(network, id, &size);
-    json_t *j =
-        or_exit(json_pack("{s:s, s:o, s:o, s:s, s:o}", "kind", "network", "name",
-                          ask_text(network, CLUSCTL_NETWORK_GET_NAME), "id", json_wide(id), "state",
-                          network_state_name((DWORD)GetClusterNetworkState(network)), "common",
-                          ask_all_properties(network, CLUSCTL_NETWORK_GET_COMMON_PROPERTIES,
-                                             CLUSCTL_NETWORK_GET_RO_COMMON_PROPERTIES)));
-    CloseClusterNetwork(network);
-    return j;
-}
+static const struct network_kind {
+    const char *word;
+    CLUSTER_OBJECT_TYPE type;
+} network_kinds[] = {{"network", CLUSTER_OBJECT_TYPE_NETWORK},
+                     {"interface", CLUSTER_OBJECT_TYPE_NETWORK_INTERFACE}};
 
-static json_t *describe_interface(struct cli *cli, const char *name)
+/* Returns the networks and then the interfaces, or NULL. `name` is NULL for all. */
+static json_t *read_networks(struct cli *cli, const char *name)
 {
-    WCHAR *wide = wide_from_text(name);
-    HNETINTERFACE interface = OpenClusterNetInterface(cli->cluster, wide);
-    free(wide);
-    if (!interface)
-        return NULL;
-    json_t *j = or_exit(
-        json_pack("{s:s, s:o, s:s, s:o}", "kind", "interface", "name",
-                  ask_text(interface, CLUSCTL_NETINTERFACE_GET_NAME), "state",
-                  netinterface_state_name((DWORD)GetClusterNetInterfaceState(interface)), "common",
-                  ask_all_properties(interface, CLUSCTL_NETINTERFACE_GET_COMMON_PROPERTIES,
-                                     CLUSCTL_NETINTERFACE_GET_RO_COMMON_PROPERTIES)));
-    CloseClusterNetInterface(interface);
-    return j;
+    static const struct keyed_part parts[] = {{"kind"},
+                                              {"name", ClusportPartName},
+                                              {"id", ClusportPartId},
+                                              {"state", ClusportPartState},
+                                              {"common", ClusportPartCommon},
+                                              {"common", ClusportPartReadOnly},
+                                              {}};
+    json_auto_t *all = or_exit(json_array());
+    for (size_t i = 0; i < ARRAY_SIZE(network_kinds); i++) {
+        const struct network_kind *kind = &network_kinds[i];
+        json_auto_t *rows = read_object_rows(cli->cluster, kind->type, name, parts);
+        if (!rows)
+            return NULL;
+        JSON_FOREACH (row, rows) {
+            json_put(row, "kind", json_string(kind->word));
+            if (kind->type != CLUSTER_OBJECT_TYPE_NETWORK)
+                json_object_del(row, "id");
+            json_push(all, json_incref(row));
+        }
+    }
+    return json_incref(all);
 }
 
 static int verb_network_list(struct cli *cli, int argc, char **argv)
 {
-    json_t *networks = cluster_objects(cli, CLUSTER_ENUM_NETWORK, describe_network);
-    json_t *interfaces =
-        networks ? cluster_objects(cli, CLUSTER_ENUM_NETINTERFACE, describe_interface) : NULL;
-    if (!interfaces) {
-        json_decref(networks);
+    json_t *networks = read_networks(cli, NULL);
+    if (!networks)
         return cli_last_error(cli, "cannot list", "networks");
-    }
-    json_array_extend(networks, interfaces);
-    json_decref(interfaces);
     return print_list(
         cli, "networks", networks,
         (struct column[]){{"KIND", "kind"}, {"NAME", "name"}, {"STATE", "state"}, {NULL, NULL}});
@@ -69,10 +55,13 @@ static int verb_network_list(struct cli *cli, int argc, char **argv)
 
 static int verb_network_show(struct cli *cli, int argc, char **argv)
 {
-    json_t *j = describe_network(cli, argv[1]);
-    if (!j)
-        j = describe_interface(cli, argv[1]);
-    return j ? print_object(cli, j) : cli_last_error(cli, "cannot open", argv[1]);
+    require_utf8(1, argv + 1);
+    json_auto_t *found = read_networks(cli, argv[1]);
+    if (json_array_size(found) > 0)
+        return print_object(cli, json_incref(json_array_get(found, 0)));
+    if (found)
+        SetLastError(ERROR_CLUSTER_NETINTERFACE_NOT_FOUND);
+    return cli_last_error(cli, "cannot open", argv[1]);
 }
 
 static const struct verb verbs[] = {

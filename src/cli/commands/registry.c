@@ -205,25 +205,21 @@ static struct cli_object find_object_of_key(struct cli *cli, const char *path, b
 static bool is_common_property_of(const struct cli_object *o, const char *name)
 {
     json_auto_t *common =
-        ask_formats(o->handle, o->type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS
-                                                    : CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS);
-    return has_property_of(common, name);
+        ask_properties(o->handle, o->type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS
+                                                       : CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS);
+    return find_property_of(common, name);
 }
 
 /* Works as preview_request() for a value that is set or, without data, deleted. */
 static int preview_registry_value(struct cli *cli, const char *path, const char *name, DWORD type,
                                   const void *data, DWORD size)
 {
-    static const DWORD syntaxes[] = {[REG_SZ] = CLUSPROP_SYNTAX_LIST_VALUE_SZ,
-                                     [REG_EXPAND_SZ] = CLUSPROP_SYNTAX_LIST_VALUE_EXPAND_SZ,
-                                     [REG_DWORD] = CLUSPROP_SYNTAX_LIST_VALUE_DWORD,
-                                     [REG_QWORD] = CLUSPROP_SYNTAX_LIST_VALUE_ULARGE_INTEGER};
     bool is_private;
     _cleanup_object_ struct cli_object o = find_object_of_key(cli, path, &is_private);
     if (!o.handle || (!is_private && !is_common_property_of(&o, name)))
         return preview_harmless_change(cli);
     DWORD list_size;
-    _cleanup_free_ BYTE *list = list_of_one_property(name, syntaxes[type], data, size, &list_size);
+    _cleanup_free_ void *list = make_list_of_value(name, type, data, size, &list_size);
     CLUSPORT_CHANGE change = {.dwKind = ClusportChangeProperties};
     if (is_private) {
         change.lpPrivate = list;

@@ -7,14 +7,15 @@
 #include <jansson.h>
 
 #include "base/quote.h"
+#include "base/text.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/objects/enums.h"
 #include "cli/objects/last_error.h"
 #include "cli/objects/listing.h"
 #include "cli/objects/look_alike.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
+#include "cli/objects/property_arguments.h"
 #include "cli/objects/property_scope.h"
 #include "cli/objects/resource_details.h"
 #include "cli/objects/shown_properties.h"
@@ -24,6 +25,7 @@
 #include "cli/requests/object_verbs.h"
 #include "cli/requests/waiting.h"
 #include "cli/text/diagnostics.h"
+#include "cli/text/hidden_line.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
@@ -102,7 +104,7 @@ static void choose_scopes(struct cli *cli, struct setting *s, const char *type, 
     if (s->common || s->unchecked)
         return;
     json_t *own =
-        resource ? ask_formats(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
+        resource ? ask_properties(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
     json_t *common = unambiguous_common_names(cli, type, own);
     s->given = sort_by_scope(s->given.items, s->given.count, common);
     if (json_object_size(common) == 0)
@@ -128,7 +130,7 @@ static int print_stored(struct cli *cli, const struct cli_object *o, const struc
                         const char *what)
 {
     int exit_code = print_done(cli, what, o->name);
-    if (!cli->json && s->given.private_count > 0 && resource_awaits_restart(o->resource))
+    if (!cli->json && s->given.private_count > 0 && resource_awaits_restart(o))
         printf("This takes effect at its next start: clusport resource restart %s\n",
                shell_name(o->name, ""));
     return exit_code;
@@ -139,8 +141,7 @@ static int change_resource_properties(struct cli *cli, const struct cli_object *
                                       const struct setting *s, bool unsets)
 {
     char *failure = formatted_text("cannot change the properties of '%s'", o->name);
-    const int exit_code =
-        change_scoped_items(cli, o->handle, CLUS_OBJECT_RESOURCE, &s->given, unsets, failure);
+    const int exit_code = change_scoped_items(cli, o, &s->given, unsets, failure);
     free(failure);
     return exit_code;
 }
@@ -160,12 +161,12 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
         return EXIT_ERROR;
     if (s.given.count == 0)
         cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
-    char *type = read_real_type(o.resource);
+    char *type = cli_object_text(&o, ClusportPartRealType);
     exit_code = check_setting(cli, &s, type, o.resource);
     free(type);
     if (exit_code != 0)
         return exit_code;
-    const int verdict = preview_scoped_items(cli, o.handle, CLUS_OBJECT_RESOURCE, &s.given, false);
+    const int verdict = preview_scoped_items(cli, &o, &s.given, false);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     exit_code = change_resource_properties(cli, &o, &s, false);
@@ -186,10 +187,10 @@ static int verb_resource_unset(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     struct setting s = {.given = {.items = argv + 2, .count = argc - 2}, .common = common};
-    char *type = read_real_type(o.resource);
+    char *type = cli_object_text(&o, ClusportPartRealType);
     choose_scopes(cli, &s, type, o.resource);
     free(type);
-    const int verdict = preview_scoped_items(cli, o.handle, CLUS_OBJECT_RESOURCE, &s.given, true);
+    const int verdict = preview_scoped_items(cli, &o, &s.given, true);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     exit_code = change_resource_properties(cli, &o, &s, true);
@@ -200,7 +201,7 @@ static int encode_first_properties(struct cli *cli, const char *type, struct pro
 {
     if (a->count == 0)
         return 0;
-    a->formats = ask_resource_formats(cli, type, a->are_common, &a->formats_size);
+    a->formats = ask_resource_formats(cli, type, a->are_common);
     return property_arguments_encode(cli, a);
 }
 
@@ -257,46 +258,38 @@ static int create_resource_in(struct cli *cli, HGROUP group, const char *name, c
 
 /* Refuses an existing resource that has another type or group than `create --or-update` names.
  * Returns 0 or an exit code. */
-static int check_same_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
-                               const char *type)
+static int check_same_resource(struct cli *cli, const struct cli_object *o,
+                               const struct cli_object *group, const char *type)
 {
-    json_t *now = describe_resource(o->resource, o->name);
-    json_t *group_name = ask_text(group, CLUSCTL_GROUP_GET_NAME);
-    char *real_type = read_real_type(o->resource);
-    WCHAR *wanted_type = wide_from_text(type), *own_type = wide_from_text(real_type);
-    int exit_code = 0;
-    if (lstrcmpiW(wanted_type, own_type) != 0)
-        exit_code = cli_fail(cli, ERROR_SUCCESS,
-                             "resource '%s' exists with the type '%s', not '%s'; a type cannot be "
-                             "changed, so delete the resource first",
-                             o->name, real_type, type);
-    else if (!json_is_string(group_name))
-        exit_code = cli_fail(cli, ERROR_GROUP_NOT_AVAILABLE, "cannot update '%s'", o->name);
-    else if (!json_equal(group_name, json_object_get(now, "group")))
-        exit_code = cli_fail(cli, ERROR_SUCCESS,
-                             "resource '%s' exists in group '%s', not in '%s'; to move it: "
-                             "clusport resource move --group=%s %s",
-                             o->name, json_text_field(now, "group"), json_string_value(group_name),
-                             shell_word(json_string_value(group_name)), shell_name(o->name, ""));
-    free(own_type);
-    free(real_type);
-    free(wanted_type);
-    json_decref(group_name);
-    json_decref(now);
-    return exit_code;
+    require_utf8(1, (char *[]){(char *)type});
+    _cleanup_free_ char *real_type = cli_object_text(o, ClusportPartRealType);
+    _cleanup_free_ char *present = cli_object_text(o, ClusportPartGroup);
+    _cleanup_free_ char *wanted = cli_object_text(group, ClusportPartName);
+    if (!text_equal(type, real_type))
+        return cli_fail(cli, ERROR_SUCCESS,
+                        "resource '%s' exists with the type '%s', not '%s'; a type cannot be "
+                        "changed, so delete the resource first",
+                        o->name, real_type, type);
+    if (!*wanted)
+        return cli_fail(cli, ERROR_GROUP_NOT_AVAILABLE, "cannot update '%s'", o->name);
+    if (strcmp(wanted, present) != 0)
+        return cli_fail(cli, ERROR_SUCCESS,
+                        "resource '%s' exists in group '%s', not in '%s'; to move it: "
+                        "clusport resource move --group=%s %s",
+                        o->name, present, wanted, shell_word(wanted), shell_name(o->name, ""));
+    return 0;
 }
 
 /* Sets the given properties of an existing resource, and leaves all others as they are. */
-static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
-                           const char *type, struct setting *s)
+static int update_resource(struct cli *cli, const struct cli_object *o,
+                           const struct cli_object *group, const char *type, struct setting *s)
 {
     int exit_code = check_same_resource(cli, o, group, type);
     if (exit_code == 0)
         exit_code = check_setting(cli, s, type, o->resource);
     if (exit_code != 0)
         return exit_code;
-    const int verdict =
-        preview_scoped_items(cli, o->handle, CLUS_OBJECT_RESOURCE, &s->given, false);
+    const int verdict = preview_scoped_items(cli, o, &s->given, false);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     exit_code = s->given.count ? change_resource_properties(cli, o, s, false) : EXIT_DONE;
@@ -340,7 +333,7 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object existing =
         may_exist ? cli_object_find(cli->cluster, CLI_RESOURCE, name) : (struct cli_object){0};
     if (existing.handle)
-        return update_resource(cli, &existing, group.group, type, &s);
+        return update_resource(cli, &existing, &group, type, &s);
     exit_code = check_setting(cli, &s, type, NULL);
     if (exit_code != 0)
         return exit_code;
@@ -362,8 +355,7 @@ static DWORD delete_when_stopped(struct cli *cli, const struct cli_object *o)
 {
     HRESOURCE resource = o->resource;
     DWORD r = DeleteClusterResource(resource);
-    if (r != ERROR_INVALID_STATE ||
-        GetClusterResourceState(resource, NULL, NULL, NULL, NULL) != ClusterResourceFailed)
+    if (r != ERROR_INVALID_STATE || !cli_object_is(o, "Failed"))
         return r;
     if (OfflineClusterResource(resource) == ERROR_IO_PENDING)
         wait_for_state_silently(cli, o, "Offline", INFINITE);
@@ -381,7 +373,7 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     /* The request is refused for an online resource, so a warning would be wrong. */
-    const bool is_online = cli_object_state(&o) == ClusterResourceOnline;
+    const bool is_online = cli_object_is(&o, "Online");
     const int verdict = !is_online || cli->request.is_dry_run
                             ? preview_request(cli, &o, ClusportRequestDelete, NULL)
                             : REQUEST_GOES_ON;
@@ -459,11 +451,11 @@ static int set_expression(struct cli *cli, char **argv)
     const int verdict = preview_change(cli, o.handle, change);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    json_auto_t *before = ask_dependency_expression(o.resource);
+    json_auto_t *before = read_dependencies(&o);
     const DWORD r = SetClusterResourceDependencyExpression(o.resource, expression);
     if (r != ERROR_SUCCESS)
         return cli_fail(cli, r, "cannot make '%s' depend on '%s'", argv[1], argv[2]);
-    json_auto_t *after = ask_dependency_expression(o.resource);
+    json_auto_t *after = read_dependencies(&o);
     cli->has_changed |= !json_equal(before, after);
     return print_done_as(cli, "depends", argv[1], "depends on %s", argv[2]);
 }
@@ -533,7 +525,7 @@ static bool is_node_named(struct cli *cli, const char *given, const json_t *name
     if (strcasecmp(given, json_string_value(name)) == 0)
         return true;
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, given);
-    json_auto_t *own = o.handle ? ask_text(o.handle, CLUSCTL_NODE_GET_NAME) : NULL;
+    json_auto_t *own = o.handle ? cli_object_part(&o, ClusportPartName) : NULL;
     return json_equal(own, name);
 }
 
@@ -547,7 +539,7 @@ static int verb_resource_owners(struct cli *cli, int argc, char **argv)
     const int verdict = preview_owners(cli, &o, argc - 2, argv + 2);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    json_t *others = cluster_names(cli, CLUSTER_ENUM_NODE), *name;
+    json_t *others = read_object_names(cli->cluster, CLUSTER_ENUM_NODE), *name;
     DWORD r = others ? ERROR_SUCCESS : GetLastError();
     size_t i;
     for (int k = 2; k < argc && r == ERROR_SUCCESS; k++)

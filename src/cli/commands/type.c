@@ -6,8 +6,8 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/objects/enums.h"
 #include "cli/objects/last_error.h"
+#include "cli/objects/reading.h"
 #include "cli/objects/type_definition.h"
 #include "cli/session/supervision.h"
 #include "cli/text/output.h"
@@ -15,20 +15,16 @@
 
 #define LONGEST_DEFAULT 24 /* in bytes; a table shortens longer defaults */
 
-static json_t *describe_type_by_name(struct cli *cli, const char *name)
-{
-    json_t *definition = read_type_definition(cli, name);
-    json_t *row = or_exit(json_pack("{s:s, s:s}", "name", name, "description",
-                                    json_text_field(definition, "description")));
-    json_decref(definition);
-    return row;
-}
-
 static int verb_type_list(struct cli *cli, int argc, char **argv)
 {
-    json_t *types = cluster_objects(cli, CLUSTER_ENUM_RESTYPE, describe_type_by_name);
+    json_t *types = read_object_rows(cli->cluster, CLUSTER_OBJECT_TYPE_RESOURCE_TYPE, NULL,
+                                     (struct keyed_part[]){{"name", ClusportPartName}, {}});
     if (!types)
         return cli_last_error(cli, "cannot list", "types");
+    JSON_FOREACH (row, types) {
+        json_auto_t *definition = read_type_definition(cli, json_text_field(row, "name"));
+        json_put(row, "description", json_string(json_text_field(definition, "description")));
+    }
     warn_if_unsupervised(cli);
     return print_list(
         cli, "types", types,

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "cli/commands/history_names.h"
 #include "cli/objects/object.h"
-#include "cli/objects/properties.h"
+#include "cli/objects/reading.h"
 #include "cli/session/answer.h"
 #include "cli/status/risks.h"
 #include "cli/text/quantity.h"
@@ -130,17 +130,14 @@ static bool has_forecast_state(const json_t *forecast, const char *state)
 /* Returns whether the subject is this group, or one of its resources. */
 static bool is_group_of_subject(HCLUSTER cluster, const char *group_id, const char *subject)
 {
-    _cleanup_object_ struct cli_object group = cli_object_find(cluster, CLI_GROUP, subject);
-    _cleanup_object_ struct cli_object resource = cli_object_find(cluster, CLI_RESOURCE, subject);
-    _cleanup_object_ struct cli_object candidate = cli_object_find(cluster, CLI_GROUP, group_id);
-    if (group.handle) {
-        json_auto_t *id = ask_text(group.group, CLUSCTL_GROUP_GET_ID);
-        return json_is_string(id) && strcmp(json_string_value(id), group_id) == 0;
-    }
-    if (!resource.handle || !candidate.handle)
-        return false;
-    json_auto_t *name = ask_text(resource.resource, CLUSCTL_RESOURCE_GET_NAME),
-                *members = cli_object_resource_names(&candidate);
+    json_auto_t *id = read_object_part(cluster, CLUSTER_OBJECT_TYPE_GROUP, subject, ClusportPartId);
+    if (id)
+        return strcmp(json_string_value(id), group_id) == 0;
+    json_auto_t *name =
+        read_object_part(cluster, CLUSTER_OBJECT_TYPE_RESOURCE, subject, ClusportPartName);
+    json_auto_t *members =
+        name ? read_object_part(cluster, CLUSTER_OBJECT_TYPE_GROUP, group_id, ClusportPartResources)
+             : NULL;
     for (size_t i = 0; i < json_array_size(members); i++)
         if (json_equal(json_array_get(members, i), name))
             return true;

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/objects/properties.h"
+#include "cli/objects/reading.h"
 #include "cli/session/connection.h"
 #include "cli/text/text.h"
 
@@ -14,7 +14,8 @@
 
 struct actor_context actor_context_of(const struct cli *cli)
 {
-    json_t *facts = ask_properties(cli->cluster, CLUSCTL_CLUSTER_GET_RO_COMMON_PROPERTIES);
+    json_t *facts =
+        read_object_part(cli->cluster, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, ClusportPartReadOnly);
     const json_int_t max_nodes = json_integer_value(json_object_get(facts, "MaxNumberOfNodes"));
     json_decref(facts);
     return (struct actor_context){.is_elsewhere = cli_is_elsewhere(cli),

@@ -11,12 +11,12 @@
 
 #include "base/macro.h"
 #include "base/quote.h"
-#include "cli/objects/enums.h"
+#include "base/text.h"
+#include "cli/objects/reading.h"
 #include "cli/session/connection.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/suggest.h"
 #include "cli/text/text.h"
-#include "cli/text/utf8.h"
 
 /* Finds the installed agent that was meant by "ocf:heartbeat:ngnix" or "nginx". */
 static void suggest_agent(struct suggestion *s)
@@ -44,7 +44,9 @@ static char *suggest_name(struct cli *cli, DWORD type, const char *given)
     struct suggestion s = {.given = given};
     /* The names of agents begin alike, so only their ends are compared. */
     const bool is_agent = type == CLUSTER_ENUM_RESTYPE && strncmp(given, "ocf:", 4) == 0;
-    json_t *names = type && cli->cluster && !is_agent ? cluster_names(cli, type) : NULL, *each;
+    json_t *names =
+               type && cli->cluster && !is_agent ? read_object_names(cli->cluster, type) : NULL,
+           *each;
     size_t i;
     json_array_foreach (names, i, each)
         suggestion_consider(&s, json_string_value(each));
@@ -56,22 +58,18 @@ static char *suggest_name(struct cli *cli, DWORD type, const char *given)
 
 static const struct named_kind {
     DWORD type; /* CLUSTER_ENUM_* */
+    CLUSTER_OBJECT_TYPE object_type;
     const char *command;
-} named_kinds[] = {{CLUSTER_ENUM_GROUP, "group"},
-                   {CLUSTER_ENUM_RESOURCE, "resource"},
-                   {CLUSTER_ENUM_NODE, "node"},
-                   {CLUSTER_ENUM_NETWORK, "network"}};
+} named_kinds[] = {{CLUSTER_ENUM_GROUP, CLUSTER_OBJECT_TYPE_GROUP, "group"},
+                   {CLUSTER_ENUM_RESOURCE, CLUSTER_OBJECT_TYPE_RESOURCE, "resource"},
+                   {CLUSTER_ENUM_NODE, CLUSTER_OBJECT_TYPE_NODE, "node"},
+                   {CLUSTER_ENUM_NETWORK, CLUSTER_OBJECT_TYPE_NETWORK, "network"}};
 
-static bool has_object_named(struct cli *cli, DWORD type, const char *name)
+/* An id is no name. */
+static bool has_object_named(struct cli *cli, CLUSTER_OBJECT_TYPE type, const char *name)
 {
-    json_auto_t *names = cluster_names(cli, type);
-    _cleanup_free_ WCHAR *given = wide_from_text(name);
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        _cleanup_free_ WCHAR *each = wide_from_text(json_string_value(json_array_get(names, i)));
-        if (lstrcmpiW(given, each) == 0)
-            return true;
-    }
-    return false;
+    json_auto_t *found = read_object_part(cli->cluster, type, name, ClusportPartName);
+    return found && text_equal(json_string_value(found), name);
 }
 
 /* Returns whether the user has mixed up a group and a resource, with a verb that means the same
@@ -94,7 +92,7 @@ char *describe_other_kind(struct cli *cli, DWORD error, const char *name)
     if (!missing || missing == CLUSTER_ENUM_RESTYPE || !cli->cluster)
         return or_exit(strdup(""));
     for (const struct named_kind *k = named_kinds; k < named_kinds + ARRAY_SIZE(named_kinds); k++) {
-        if (k->type == missing || !has_object_named(cli, k->type, name))
+        if (k->type == missing || !has_object_named(cli, k->object_type, name))
             continue;
         if (cli->files) /* the other commands would ask the live cluster */
             return formatted_text("; '%s' is a %s", name, k->command);

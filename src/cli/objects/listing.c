@@ -109,8 +109,7 @@ static int take_list_options(struct cli *cli, int argc, char **argv, struct list
 
 /* ---- the rows ---- */
 
-/* Copies the parts of an object, and returns whether its state is wanted. Without quorum a list
- * shows what the functions for states tell: nothing. */
+/* Copies the parts of an object, and returns whether its state is wanted. */
 static bool take_listed_row(const struct list_request *r, const CLUSPORT_OBJECTS *all, size_t i,
                             const char **row)
 {
@@ -121,10 +120,7 @@ static bool take_listed_row(const struct list_request *r, const CLUSPORT_OBJECTS
         row[k] = all->ppszParts[i * r->part_count + k];
         if (part == ClusportPartState)
             is_wanted = is_wanted || is_among_states(r, row[k]);
-        if (!all->fQuorate && part == ClusportPartState)
-            row[k] = "Unknown";
-        if (!all->fQuorate && (part == ClusportPartOwner || part == ClusportPartGroup))
-            row[k] = "";
+        row[k] = known_part(all, part, row[k]);
     }
     return is_wanted;
 }

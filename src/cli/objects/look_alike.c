@@ -9,7 +9,7 @@
 #include <unistr.h>
 #include <wchar.h>
 
-#include "cli/objects/enums.h"
+#include "cli/objects/reading.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
@@ -87,7 +87,7 @@ static bool is_plain_name(const char *name)
 
 void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
 {
-    json_t *names = cluster_names(cli, type), *each;
+    json_t *names = read_object_names(cli->cluster, type), *each;
     char *look = name_appearance(name);
     size_t i;
     json_array_foreach (names, i, each) {

@@ -14,6 +14,15 @@ CLUSPORT_OBJECTS *read_object_parts(HCLUSTER cluster, CLUSPORT_QUERY query)
     return objects;
 }
 
+const char *known_part(const CLUSPORT_OBJECTS *objects, DWORD part, const char *text)
+{
+    if (objects->fQuorate)
+        return text;
+    if (part == ClusportPartState)
+        return "Unknown";
+    return part == ClusportPartOwner || part == ClusportPartGroup ? "" : text;
+}
+
 static enum listed_kind kind_of_format(DWORD format)
 {
     switch (format) {

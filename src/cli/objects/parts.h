@@ -14,6 +14,9 @@
 /* Returns the answer, or NULL and sets the last error. The query needs no cbSize. */
 CLUSPORT_OBJECTS *read_object_parts(HCLUSTER cluster, CLUSPORT_QUERY query);
 
+/* Returns the text of a part, or what the functions for states tell without quorum: nothing. */
+const char *known_part(const CLUSPORT_OBJECTS *objects, DWORD part, const char *text);
+
 static inline void free_object_partsp(CLUSPORT_OBJECTS **objects)
 {
     LocalFree(*objects);

@@ -4,8 +4,11 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "cli/objects/control.h"
 #include "cli/objects/properties.h"
+#include "cli/objects/property_arguments.h"
 #include "cli/request_options.h"
+#include "cli/text/diagnostics.h"
 
 /* The API sets private and common properties with separate calls. This file lets one command name
  * both. */
@@ -15,7 +18,7 @@ struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
     struct scoped_items s = {.items = items, .count = count};
     for (int i = 0; i < count; i++) {
         char *item = items[i];
-        if (has_property_of(common, item))
+        if (find_property_of(common, item))
             continue;
         memmove(items + s.private_count + 1, items + s.private_count,
                 (size_t)(i - s.private_count) * sizeof(*items));
@@ -24,95 +27,100 @@ struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
     return s;
 }
 
-/* Returns the control code that has the same function as a resource's, for a CLUS_OBJECT_* kind of
- * object. */
-static DWORD code_for_object(DWORD object, DWORD resource_code)
+/* Returns the object's control code that has the same function as this one of a resource. */
+static DWORD code_for_object(const struct cli_object *o, DWORD resource_code)
 {
+    const DWORD object = !o                     ? CLUS_OBJECT_CLUSTER
+                         : o->type == CLI_GROUP ? CLUS_OBJECT_GROUP
+                                                : CLUS_OBJECT_RESOURCE;
     return (object << CLUSCTL_OBJECT_SHIFT) | (resource_code & ((1u << CLUSCTL_OBJECT_SHIFT) - 1));
 }
 
-static struct property_change private_part_of(void *handle, DWORD object,
-                                              const struct scoped_items *s)
+static struct property_arguments items_of_scope(const struct scoped_items *s, bool are_common,
+                                                bool unsets)
 {
-    return (struct property_change){
-        .handle = handle,
-        .formats_code = code_for_object(object, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS),
-        .set_code = code_for_object(object, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES),
-        .items = s->items,
-        .count = s->private_count};
+    return (struct property_arguments){.items = s->items + (are_common ? s->private_count : 0),
+                                       .count = are_common ? s->count - s->private_count
+                                                           : s->private_count,
+                                       .are_common = are_common,
+                                       .unsets = unsets};
 }
 
-static struct property_change common_part_of(void *handle, DWORD object,
-                                             const struct scoped_items *s)
+static int encode_scope(struct cli *cli, const struct cli_object *o, struct property_arguments *a)
 {
-    return (struct property_change){
-        .handle = handle,
-        .formats_code = code_for_object(object, CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS),
-        .set_code = code_for_object(object, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES),
-        .are_common = true,
-        .items = s->items + s->private_count,
-        .count = s->count - s->private_count};
+    const DWORD code = a->are_common ? CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS
+                                     : CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS;
+    a->formats = ask_properties(o ? o->handle : cli->cluster, code_for_object(o, code));
+    return property_arguments_encode(cli, a);
 }
 
-int preview_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+int preview_scoped_items(struct cli *cli, const struct cli_object *o, const struct scoped_items *s,
                          bool unsets)
 {
-    const struct property_change own_part = private_part_of(handle, object, s);
-    const struct property_change common_part = common_part_of(handle, object, s);
-    struct property_arguments own = {0}, common = {0};
-    int verdict = property_change_encode(cli, &own_part, unsets, &own);
-    if (verdict == 0)
-        verdict = property_change_encode(cli, &common_part, unsets, &common);
+    struct property_arguments own = items_of_scope(s, false, unsets);
+    struct property_arguments common = items_of_scope(s, true, unsets);
+    int verdict = own.count > 0 ? encode_scope(cli, o, &own) : 0;
+    if (verdict == 0 && common.count > 0)
+        verdict = encode_scope(cli, o, &common);
     const CLUSPORT_CHANGE change = {.dwKind = ClusportChangeProperties,
                                     .lpCommon = common.list,
                                     .cbCommon = common.list_size,
                                     .lpPrivate = own.list,
                                     .cbPrivate = own.list_size};
     if (verdict == 0)
-        verdict = preview_change(cli, handle, change);
+        verdict = preview_change(cli, o->handle, change);
     property_arguments_finish(cli, &own, verdict);
     property_arguments_finish(cli, &common, verdict);
     return verdict;
 }
 
-static int store_scoped_items(struct cli *cli, void *handle, DWORD object,
+/* Returns an exit code. */
+static int send_scope(struct cli *cli, const struct cli_object *o, struct property_arguments a,
+                      DWORD resource_code, const char *failure)
+{
+    int exit_code = encode_scope(cli, o, &a);
+    if (exit_code == 0) {
+        const DWORD r = send_control(o ? o->handle : cli->cluster,
+                                     code_for_object(o, resource_code), a.list, a.list_size);
+        print_request_warning(cli, r);
+        if (r != ERROR_SUCCESS && r != ERROR_RESOURCE_PROPERTIES_STORED)
+            exit_code = cli_fail(cli, r, "%s", failure);
+    }
+    /* To unset a mistyped name succeeds, and still deserves a hint. */
+    property_arguments_finish(cli, &a, a.unsets ? EXIT_ERROR : exit_code);
+    return exit_code;
+}
+
+static int store_scoped_items(struct cli *cli, const struct cli_object *o,
                               const struct scoped_items *s, bool unsets, const char *failure)
 {
-    int (*const apply)(struct cli *, const struct property_change *, const char *) =
-        unsets ? properties_unset : properties_set;
-    const struct property_change own = private_part_of(handle, object, s);
-    const struct property_change common = common_part_of(handle, object, s);
-    if (common.count == 0 || own.count == 0)
-        return apply(cli, common.count > 0 ? &common : &own, failure);
-    struct property_change check = own;
-    check.set_code = code_for_object(object, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES);
-    int exit_code = unsets ? EXIT_DONE : properties_set(cli, &check, failure);
-    if (exit_code == EXIT_DONE)
-        exit_code = apply(cli, &common, failure);
-    return exit_code == EXIT_DONE ? apply(cli, &own, failure) : exit_code;
+    const struct property_arguments own = items_of_scope(s, false, unsets);
+    const struct property_arguments common = items_of_scope(s, true, unsets);
+    int exit_code = EXIT_DONE;
+    if (own.count > 0 && common.count > 0 && !unsets)
+        exit_code = send_scope(cli, o, own, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, failure);
+    if (exit_code == EXIT_DONE && common.count > 0)
+        exit_code = send_scope(cli, o, common, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES, failure);
+    if (exit_code == EXIT_DONE && (own.count > 0 || common.count == 0))
+        exit_code = send_scope(cli, o, own, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES, failure);
+    return exit_code;
 }
 
 /* Returns NULL on failure, which json_equal() finds equal to nothing. */
-static json_t *read_scope(void *handle, DWORD object, DWORD resource_code)
+static json_t *read_both_scopes(struct cli *cli, const struct cli_object *o)
 {
-    DWORD size, error;
-    _cleanup_free_ void *list =
-        ask_object(handle, code_for_object(object, resource_code), &size, &error);
-    return list ? properties_to_json(list, size) : NULL;
+    static const struct keyed_part parts[] = {
+        {"private", ClusportPartPrivate}, {"common", ClusportPartCommon}, {}};
+    return o ? cli_object_row(o, parts)
+             : read_object_row(cli->cluster, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, parts);
 }
 
-static json_t *read_both_scopes(void *handle, DWORD object)
-{
-    return json_pack("[o, o]", read_scope(handle, object, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES),
-                     read_scope(handle, object, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES));
-}
-
-int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+int change_scoped_items(struct cli *cli, const struct cli_object *o, const struct scoped_items *s,
                         bool unsets, const char *failure)
 {
-    json_auto_t *before = read_both_scopes(handle, object);
-    const int exit_code = store_scoped_items(cli, handle, object, s, unsets, failure);
-    json_auto_t *after = read_both_scopes(handle, object);
+    json_auto_t *before = read_both_scopes(cli, o);
+    const int exit_code = store_scoped_items(cli, o, s, unsets, failure);
+    json_auto_t *after = read_both_scopes(cli, o);
     cli->has_changed |= !json_equal(before, after);
     return exit_code;
 }

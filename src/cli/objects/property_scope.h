@@ -7,7 +7,7 @@
 #include <clusapi.h>
 #include <jansson.h>
 
-#include "cli/cli.h"
+#include "cli/objects/object.h"
 
 /* A command can name private and common properties of a resource, a group or the cluster
  * together. */
@@ -17,15 +17,13 @@ struct scoped_items {
 };
 /* Reorders the items: those with a name among the keys of `common` come last. */
 struct scoped_items sort_by_scope(char **items, int count, const json_t *common);
-/* Sets or unsets the items, and changes nothing if one of them is invalid. `object` is
- * CLUS_OBJECT_RESOURCE, CLUS_OBJECT_GROUP or CLUS_OBJECT_CLUSTER. Sets cli->has_changed if a value
- * differs afterwards.
- * Returns an exit code. */
-int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+/* Sets or unsets the items, and changes nothing if one of them is invalid. `o` is NULL for the
+ * cluster. Sets cli->has_changed if a value differs afterwards. Returns an exit code. */
+int change_scoped_items(struct cli *cli, const struct cli_object *o, const struct scoped_items *s,
                         bool unsets, const char *failure);
 /* Works as preview_request(), for the change that change_scoped_items() would make to a resource or
  * group. */
-int preview_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+int preview_scoped_items(struct cli *cli, const struct cli_object *o, const struct scoped_items *s,
                          bool unsets);
 
 #endif

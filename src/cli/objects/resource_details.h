@@ -6,14 +6,10 @@
 
 #include <jansson.h>
 
-#include "cli/cli.h"
+#include "cli/objects/object.h"
 
-/* Returns the resource's row in `resource list`. */
-json_t *describe_resource(HRESOURCE resource, const char *name);
-/* Returns the dependency expression as a string, or NULL on failure. */
-json_t *ask_dependency_expression(HRESOURCE resource);
 /* Returns whether changed properties take effect only after a restart. */
-bool resource_awaits_restart(HRESOURCE resource);
+bool resource_awaits_restart(const struct cli_object *resource);
 /* Returns the object that `resource show` prints, or NULL after printing the error. */
 json_t *resource_details(struct cli *cli, const char *name);
 

@@ -6,9 +6,8 @@
 
 #include "base/macro.h"
 #include "cli/objects/group_details.h"
-#include "cli/objects/object.h"
 #include "cli/objects/parts.h"
-#include "cli/objects/properties.h"
+#include "cli/objects/reading.h"
 #include "cli/objects/type_definition.h"
 #include "cli/options.h"
 #include "cli/session/supervision.h"
@@ -47,16 +46,17 @@ static bool is_common_idle(CLUSTER_OBJECT_TYPE type, const char *name, enum effe
 /* `group_name` is "" for a node or the cluster. Returns false if the column is unknown. */
 static bool find_effect_column(struct cli *cli, const char *group_name, enum effect_column *ret)
 {
-    json_auto_t *facts = ask_properties(cli->cluster, CLUSCTL_CLUSTER_GET_RO_COMMON_PROPERTIES);
+    json_auto_t *facts =
+        read_object_part(cli->cluster, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, ClusportPartReadOnly);
     const json_int_t max_nodes = json_number_field(facts, "MaxNumberOfNodes");
     *ret = max_nodes == 1 ? ON_ONE_MACHINE : IN_OWN_GROUP;
     if (max_nodes <= 1 || !*group_name)
         return max_nodes > 0;
-    _cleanup_object_ struct cli_object g = cli_object_find(cli->cluster, CLI_GROUP, group_name);
-    _cleanup_free_ char *kind = g.handle ? pacemaker_kind(g.group) : NULL;
-    if (kind)
+    json_auto_t *own =
+        read_object_part(cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, group_name, ClusportPartPrivate);
+    if (json_text_or_null(own, PACEMAKER_KIND))
         *ret = IN_FOREIGN_GROUP;
-    return g.handle;
+    return own != NULL;
 }
 
 /* DefaultOwner is never among the settings: its default is the id of the present owner. */
@@ -64,8 +64,8 @@ static bool names_other_owner(struct cli *cli, const struct listed_property *p, 
 {
     if (strcmp(p->name, "DefaultOwner") != 0 || listed_number(p) == UINT32_MAX)
         return false;
-    _cleanup_object_ struct cli_object n = cli_object_find(cli->cluster, CLI_NODE, owner);
-    json_auto_t *id = n.handle ? ask_text(n.node, CLUSCTL_NODE_GET_ID) : NULL;
+    json_auto_t *id =
+        read_object_part(cli->cluster, CLUSTER_OBJECT_TYPE_NODE, owner, ClusportPartId);
     return !json_is_string(id) || strtoll(json_string_value(id), NULL, 10) != listed_number(p);
 }
 

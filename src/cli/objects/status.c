@@ -9,8 +9,7 @@
 #include "base/map.h"
 #include "base/secret_name.h"
 #include "base/secret_value.h"
-#include "cli/objects/object.h"
-#include "cli/objects/properties.h"
+#include "cli/objects/reading.h"
 #include "cli/text/text.h"
 
 struct cluster_status *status_create(void)
@@ -178,12 +177,11 @@ static json_t *empty_secret_properties(json_t *properties)
 
 void status_read_node_properties(struct cluster_status *s, HCLUSTER cluster)
 {
+    static const struct keyed_part parts[] = {
+        {"id", ClusportPartId}, {"properties", ClusportPartPrivate}, {}};
+    json_auto_t *nodes = read_object_rows(cluster, CLUSTER_OBJECT_TYPE_NODE, NULL, parts);
     s->node_properties = or_exit(json_object());
-    STATUS_FOREACH (row, s->nodes) {
-        _cleanup_object_ struct cli_object o = cli_object_find(cluster, CLI_NODE, row->name);
-        if (o.node)
-            json_put(s->node_properties, row->id,
-                     empty_secret_properties(
-                         ask_properties(o.node, CLUSCTL_NODE_GET_PRIVATE_PROPERTIES)));
-    }
+    JSON_FOREACH (node, nodes)
+        json_put(s->node_properties, json_text_field(node, "id"),
+                 json_incref(empty_secret_properties(json_object_get(node, "properties"))));
 }

@@ -9,25 +9,14 @@
 
 #include "base/macro.h"
 #include "base/quote.h"
-#include "cli/objects/enums.h"
 #include "cli/objects/properties.h"
+#include "cli/objects/reading.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/suggest.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
 
 /* This file reads the definitions of resource types, and checks properties against them. */
-
-char *read_real_type(HRESOURCE resource)
-{
-    json_auto_t *shown = ask_text(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE);
-    const char *name = json_is_string(shown) ? json_string_value(shown) : "";
-    json_auto_t *fixed = strcmp(name, "Physical Disk") == 0
-                             ? ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES)
-                             : NULL;
-    const char *real = json_string_value(json_object_get(fixed, "RealType"));
-    return or_exit(strdup(real ? real : name));
-}
 
 json_t *read_type_definition(struct cli *cli, const char *type)
 {
@@ -72,11 +61,10 @@ static char *property_names(const json_t *properties)
     return all;
 }
 
-/* Returns the malloc'ed answer, which has no bytes on failure. */
-static void *ask_type_for_list(struct cli *cli, const char *type, DWORD code, DWORD *ret_size)
+static json_t *ask_type_for_formats(struct cli *cli, const char *type, DWORD code)
 {
     WCHAR *name = wide_from_text(type);
-    void *list = NULL;
+    _cleanup_free_ void *list = NULL;
     DWORD size = 8192, r;
     do {
         free(list);
@@ -84,51 +72,34 @@ static void *ask_type_for_list(struct cli *cli, const char *type, DWORD code, DW
         r = ClusterResourceTypeControl(cli->cluster, name, NULL, code, NULL, 0, list, size, &size);
     } while (r == ERROR_MORE_DATA);
     free(name);
-    *ret_size = r == ERROR_SUCCESS ? size : 0;
-    return list;
+    return properties_to_json(list, r == ERROR_SUCCESS ? size : 0);
 }
 
-json_t *ask_declared_properties(struct cli *cli, const char *type)
-{
-    DWORD size;
-    _cleanup_free_ void *formats = ask_resource_formats(cli, type, false, &size);
-    return formats_to_json(formats, size);
-}
-
-void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size)
+json_t *ask_resource_formats(struct cli *cli, const char *type, bool are_common)
 {
     const DWORD code = are_common ? CLUSCTL_RESOURCE_TYPE_GET_COMMON_RESOURCE_PROPERTY_FMTS
                                   : CLUSCTL_RESOURCE_TYPE_GET_PRIVATE_RESOURCE_PROPERTY_FMTS;
-    void *formats = ask_type_for_list(cli, type, code, ret_size);
-    if (*ret_size > 0 || !are_common)
+    json_t *formats = ask_type_for_formats(cli, type, code);
+    if (json_object_size(formats) > 0 || !are_common)
         return formats;
-    free(formats);
+    json_decref(formats);
     /* An agent becomes a type with its first resource, so until then another type answers for
      * it. */
-    json_auto_t *types = cluster_names(cli, CLUSTER_ENUM_RESTYPE);
+    json_auto_t *types = read_object_names(cli->cluster, CLUSTER_ENUM_RESTYPE);
     const char *other = json_string_value(json_array_get(types, 0));
-    return ask_type_for_list(cli, other ? other : type, code, ret_size);
-}
-
-/* Returns an object whose keys are the properties that resources of all types have. */
-static json_t *common_properties(struct cli *cli, const char *type)
-{
-    DWORD size;
-    void *formats = ask_resource_formats(cli, type, true, &size);
-    json_t *common = formats_to_json(formats, size);
-    free(formats);
-    return common;
+    return ask_type_for_formats(cli, other ? other : type, code);
 }
 
 json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own)
 {
     json_t *definition = read_type_definition(cli, type), *value;
-    json_t *common = json_object_get(definition, "properties") ? common_properties(cli, type)
-                                                               : or_exit(json_object());
+    json_t *common = json_object_get(definition, "properties")
+                         ? ask_resource_formats(cli, type, true)
+                         : or_exit(json_object());
     const char *name;
     void *next;
     json_object_foreach_safe (common, next, name, value) {
-        if (find_type_property(definition, name) || has_property_of(own, name))
+        if (find_type_property(definition, name) || find_property_of(own, name))
             json_object_del(common, name);
     }
     json_decref(definition);
@@ -139,10 +110,10 @@ void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int c
 {
     json_t *definition = read_type_definition(cli, type);
     json_t *common = definition && !json_object_get(definition, "properties")
-                         ? common_properties(cli, type)
+                         ? ask_resource_formats(cli, type, true)
                          : NULL;
     for (int i = 0; i < count; i++)
-        if (has_property_of(common, pairs[i]))
+        if (find_property_of(common, pairs[i]))
             cli_note(cli,
                      "%s accepts any property, so '%.*s' means a private one; for the common one: "
                      "clusport resource set --common",
@@ -155,7 +126,7 @@ static char *refuse_property(struct cli *cli, const char *type, const json_t *pr
                              const char *name)
 {
     struct suggestion s = {.given = name};
-    json_t *common = common_properties(cli, type), *p;
+    json_t *common = ask_resource_formats(cli, type, true), *p;
     const char *key;
     size_t i;
     json_array_foreach (properties, i, p)

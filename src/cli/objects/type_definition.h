@@ -8,21 +8,15 @@
 #include <jansson.h>
 
 #include "cli/cli.h"
-#include "cli/objects/properties.h"
+#include "cli/objects/property_arguments.h"
 
-/* Returns the malloc'ed name of the type that defines the resource's properties. For a resource
- * that is shown as a "Physical Disk", this is its RealType. */
-char *read_real_type(HRESOURCE resource);
 /* Returns the type's definition. On failure it returns NULL, and the last error says why. */
 json_t *read_type_definition(struct cli *cli, const char *type);
 /* Returns the definition's entry for the NAME of `item`, or NULL. `item` is NAME or NAME=VALUE. */
 const json_t *find_type_property(const json_t *definition, const char *item);
-/* Returns an object whose keys are the private properties that the type itself declares, unlike its
- * agent. The object is empty on failure. */
-json_t *ask_declared_properties(struct cli *cli, const char *type);
-/* Returns the malloc'ed list of formats for the properties of a new resource. On failure *ret_size
- * is 0. */
-void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size);
+/* Returns the formats of the properties of a new resource. The private ones are those that the
+ * type itself declares, unlike its agent. */
+json_t *ask_resource_formats(struct cli *cli, const char *type, bool are_common);
 /* Returns an object whose keys are the names of the common properties, except those that also name
  * a private property of the type or are in `own`. `own` may be NULL. The object is empty if the
  * type accepts any property name. */

@@ -22,5 +22,7 @@ int verb_resource_restart(struct cli *cli, int argc, char **argv);
 /* Works as preview_request(), for setting the owners of a group or resource to the nodes in
  * `names`. */
 int preview_owners(struct cli *cli, const struct cli_object *o, int count, char **names);
+/* Returns what the object depends on, in a form for json_equal(), or NULL on failure. */
+json_t *read_dependencies(const struct cli_object *o);
 
 #endif

@@ -9,7 +9,6 @@
 
 #include "base/macro.h"
 #include "cli/objects/last_error.h"
-#include "cli/objects/properties.h"
 #include "cli/requests/deadline.h"
 #include "cli/requests/reasons.h"
 #include "cli/session/supervision.h"
@@ -141,11 +140,9 @@ int wait_for_condition(struct cli *cli, const struct target *t, DWORD timeout_ms
 int wait_for_state_silently(struct cli *cli, const struct cli_object *o, const char *state,
                             DWORD timeout_ms)
 {
-    json_auto_t *id =
-        ask_text(o->handle, o->type == CLI_GROUP ? CLUSCTL_GROUP_GET_ID : CLUSCTL_RESOURCE_GET_ID);
     const struct target t = {.type = o->type,
                              .name = o->name,
-                             .id = json_string_length(id) > 0 ? json_string_value(id) : NULL,
+                             .id = *o->id ? o->id : NULL,
                              .goal = strcmp(state, "Online") == 0 ? ClusportGoalOnline
                                                                   : ClusportGoalOffline,
                              .state = state};

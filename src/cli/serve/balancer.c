@@ -11,7 +11,7 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
-#include "cli/objects/properties.h"
+#include "cli/objects/control.h"
 #include "cli/serve/local_group.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"

@@ -28,42 +28,17 @@ static const char *find_state_name(const struct named_state *names, DWORD number
     return "Unknown";
 }
 
-const char *resource_state_name(DWORD state)
-{
-    return find_state_name(resource_states, state);
-}
-
-const char *group_state_name(DWORD state)
-{
-    return find_state_name(group_states, state);
-}
-
-const char *node_state_name(DWORD state)
-{
-    return find_state_name(node_states, state);
-}
-
-const char *network_state_name(DWORD state)
-{
-    return find_state_name(network_states, state);
-}
-
-const char *netinterface_state_name(DWORD state)
-{
-    return find_state_name(netinterface_states, state);
-}
-
 const char *state_name(const char *object, DWORD state)
 {
     if (strcmp(object, "resource") == 0 || strcmp(object, "quorum") == 0)
-        return resource_state_name(state);
+        return find_state_name(resource_states, state);
     if (strcmp(object, "group") == 0)
-        return group_state_name(state);
+        return find_state_name(group_states, state);
     if (strcmp(object, "node") == 0)
-        return node_state_name(state);
+        return find_state_name(node_states, state);
     if (strcmp(object, "network") == 0)
-        return network_state_name(state);
+        return find_state_name(network_states, state);
     if (strcmp(object, "netinterface") == 0)
-        return netinterface_state_name(state);
+        return find_state_name(netinterface_states, state);
     return "Unknown";
 }

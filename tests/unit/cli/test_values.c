@@ -406,7 +406,8 @@ static void append_property(struct buffer *list, const WCHAR *name, DWORD format
                             size_t size)
 {
     if (list->size == 0)
-        buffer_append_u32(list, 1);
+        buffer_append_u32(list, 0);
+    list->data[0]++; /* the count */
     append_entry(list, CLUSPROP_SYNTAX_NAME, name, (wcslen(name) + 1) * sizeof(WCHAR));
     append_entry(list, 0x10000 | format, data, size);
     buffer_append_u32(list, CLUSPROP_SYNTAX_ENDMARK);
@@ -422,7 +423,6 @@ static void test_property_lists(void **state)
     append_property(&list, L"word", CLUSPROP_FORMAT_WORD, &all_ones, 2);
     append_property(&list, L"dword", CLUSPROP_FORMAT_DWORD, &all_ones, 4);
     append_property(&list, L"long", CLUSPROP_FORMAT_LONG, &all_ones, 4);
-    assert_json(digits_of_properties(list.data, (DWORD)list.size), "(none)");
     append_property(&list, L"large", CLUSPROP_FORMAT_LARGE_INTEGER, &all_ones, 8);
     append_property(&list, L"ularge", CLUSPROP_FORMAT_ULARGE_INTEGER, &all_ones, 8);
     append_property(&list, L"sz", CLUSPROP_FORMAT_SZ, L"ab", 2 * sizeof(WCHAR));
@@ -430,14 +430,11 @@ static void test_property_lists(void **state)
     list.size -= 4; /* a second value follows, which is not shown */
     append_entry(&list, 0x10000 | CLUSPROP_FORMAT_EXPANDED_SZ, L"x", sizeof(L"x"));
     buffer_append_u32(&list, CLUSPROP_SYNTAX_ENDMARK);
-    append_property(&list, L"expanded", CLUSPROP_FORMAT_EXPANDED_SZ, L"d", sizeof(L"d"));
     append_property(&list, L"multi", CLUSPROP_FORMAT_MULTI_SZ, L"e\0f", 3 * sizeof(WCHAR));
     assert_json(
         properties_to_json(list.data, (DWORD)list.size),
         "{'bytes':'01ff10','word':65535,'dword':4294967295,'long':-1,'large':-1,'ularge':-1,"
-        "'sz':'ab','expand':'c','expanded':'d','multi':['e','f']}");
-    assert_json(digits_of_properties(list.data, (DWORD)list.size),
-                "{'large':'-1','ularge':'18446744073709551615'}");
+        "'sz':'ab','expand':'c','multi':['e','f']}");
 }
 
 static void test_a_cut_list_has_only_whole_values(void **state)
@@ -448,7 +445,7 @@ static void test_a_cut_list_has_only_whole_values(void **state)
     for (size_t size = 1; size <= list.size; size++) {
         void *cut = memcpy(malloc(size), list.data, size);
         assert_json(properties_to_json(cut, (DWORD)size),
-                    size < list.size - 4 ? "{}" : "{'a':'3132333435'}");
+                    size < list.size ? "{}" : "{'a':'3132333435'}");
         free(cut);
     }
 }
