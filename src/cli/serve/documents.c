@@ -8,7 +8,7 @@
 #include <clusport.h>
 
 #include "base/macro.h"
-#include "cli/commands/check_answer.h"
+#include "cli/check/answer.h"
 #include "cli/serve/metrics.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"

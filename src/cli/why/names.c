@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/history_names.h"
+#include "cli/why/names.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/why_logs.h"
+#include "cli/why/logs.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/check_recovery.h"
+#include "cli/check/recovery.h"
 
 #include <stdlib.h>
 #include <string.h>

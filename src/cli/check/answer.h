@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_CHECK_ANSWER_H
-#define CLI_COMMANDS_CHECK_ANSWER_H
+#ifndef CLI_CHECK_ANSWER_H
+#define CLI_CHECK_ANSWER_H
 
 #include <clusapi.h>
 #include <jansson.h>

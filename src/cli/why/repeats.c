@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/why_repeats.h"
+#include "cli/why/repeats.h"
 
 #include <regex.h>
 #include <stdlib.h>

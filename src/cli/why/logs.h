@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WHY_LOGS_H
-#define CLI_COMMANDS_WHY_LOGS_H
+#ifndef CLI_WHY_LOGS_H
+#define CLI_WHY_LOGS_H
 
 #include <jansson.h>
 

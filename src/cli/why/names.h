@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_HISTORY_NAMES_H
-#define CLI_COMMANDS_HISTORY_NAMES_H
+#ifndef CLI_WHY_NAMES_H
+#define CLI_WHY_NAMES_H
 
 #include <jansson.h>
 

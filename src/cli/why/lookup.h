@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WHY_LOOKUP_H
-#define CLI_COMMANDS_WHY_LOOKUP_H
+#ifndef CLI_WHY_LOOKUP_H
+#define CLI_WHY_LOOKUP_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WHY_REPEATS_H
-#define CLI_COMMANDS_WHY_REPEATS_H
+#ifndef CLI_WHY_REPEATS_H
+#define CLI_WHY_REPEATS_H
 
 #include <jansson.h>
 

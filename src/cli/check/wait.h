@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_CHECK_WAIT_H
-#define CLI_COMMANDS_CHECK_WAIT_H
+#ifndef CLI_CHECK_WAIT_H
+#define CLI_CHECK_WAIT_H
 
 #include <stdbool.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_CHECK_RECOVERY_H
-#define CLI_COMMANDS_CHECK_RECOVERY_H
+#ifndef CLI_CHECK_RECOVERY_H
+#define CLI_CHECK_RECOVERY_H
 
 #include "cli/objects/status.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/check_wait.h"
+#include "cli/check/wait.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/check_answer.h"
+#include "cli/check/answer.h"
 
 #include <string.h>
 
-#include "cli/commands/check_recovery.h"
+#include "cli/check/recovery.h"
 #include "cli/session/reconstruction.h"
 #include "cli/status/cluster_status.h"
 #include "cli/text/text.h"

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/why_lookup.h"
+#include "cli/why/lookup.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
-#include "cli/commands/history_names.h"
 #include "cli/objects/object.h"
 #include "cli/objects/reading.h"
 #include "cli/session/answer.h"
@@ -13,6 +12,7 @@
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 #include "cli/text/times.h"
+#include "cli/why/names.h"
 
 #define FORECAST_WAIT_MS 2000
 
