@@ -10,6 +10,14 @@
  * minute. */
 #define CMRP_MOVE_MAX_WAIT "ClusportMaxWait"
 
+/* The flags of HoldReader. */
+enum {
+    HOLD_SAVES = 1,       /* `revision` is the new position, and not where a new reader begins */
+    HOLD_RELEASES = 2,    /* the port is closed; only `name` and `port` count */
+    HOLD_IS_REPEATED = 4, /* the last claim was refused, so this node may refuse it again */
+    HOLD_IS_LOCAL = 8,    /* the socket's peer is the program itself */
+};
+
 /* The argument structs and operations of both interfaces, made from the .def files. Each operation
  * X has a struct cmrp_X with its parameters as fields, a const struct rpc_op cmrp_op_X, and the
  * number CMRP_OPNUM_X. Its code is in `result`, or in `status` if it returns a context handle. The

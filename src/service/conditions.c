@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "base/text.h"
 #include "engine/fixed_parameter.h"
+#include "service/holds.h"
 #include "service/node/disk.h"
 
 #define LEAST_FREE_BYTES (256 << 10) /* the journal grows in such steps */
@@ -45,7 +46,7 @@ static const char *describe_failed_write(const struct service *s)
     return "no application is monitored or restarted";
 }
 
-int conditions_append_own(json_t *list, const struct service *s)
+static int append_storage_condition(json_t *list, const struct service *s)
 {
     const char *directory = s->options->state_dir;
     struct service_condition c = {.node = s->options->node_name};
@@ -86,6 +87,11 @@ int conditions_append_own(json_t *list, const struct service *s)
         text_make_utf8(text);
     c.text = text;
     return conditions_append(list, c);
+}
+
+int conditions_append_own(json_t *list, const struct service *s)
+{
+    return append_storage_condition(list, s) < 0 ? -1 : holds_append_conditions(list, s);
 }
 
 int conditions_append_ignored_values(json_t *list, const struct model *m)

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "model/creation.h"
 #include "model/disk.h"
+#include "model/reader.h"
 #include "model/schema.h"
 #include "service/state_folder.h"
 
@@ -209,7 +210,10 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
         const struct cluster_reader *reader = model_reader(m, in->name);
         if (reader && *reader->holder)
             buffer_printf(b, "'%s' is read on node '%.*s'", reader->name,
-                          (int)strcspn(reader->holder, "/"), reader->holder);
+                          reader_node_length(reader->holder), reader->holder);
+        else if (reader && reader_is_reserved(reader))
+            buffer_printf(b, "'%s' is reserved for a program that may still be working",
+                          reader->name);
         break;
     }
     case ERR_NOT_SUPPORTED:

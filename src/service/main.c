@@ -23,6 +23,7 @@
 #include "service/agent_setup.h"
 #include "service/backup.h"
 #include "service/forgotten_engine.h"
+#include "service/holds.h"
 #include "service/identity.h"
 #include "service/journal_reader.h"
 #include "service/listen.h"
@@ -496,6 +497,7 @@ static void service_close(struct service *s)
     journal_reader_destroy(s->reader);
     pipeline_destroy(s->pipeline);
     own_requests_fini(s);
+    holds_fini(s);
     json_decref(s->survey_cache.conditions);
     if (s->listen_fd >= 0)
         close(s->listen_fd);

@@ -13,6 +13,7 @@ struct own_request {
     struct service *service;
     struct own_request *next; /* in the list of requests to be repeated */
     struct buffer command;    /* the encoded command */
+    bool is_once;
 };
 
 static void own_request_free(struct own_request *o)
@@ -30,7 +31,8 @@ static void on_own_request_ended(struct pipeline_wait *w, uint32_t error)
     struct own_request *o = container_of(w, struct own_request, flight.wait);
     struct service *s = o->service;
     free(TAKE_PTR(o->flight.reason));
-    if (!error && (!o->flight.result || o->flight.result == ERR_INVALID_PARAMETER)) {
+    if (o->is_once ||
+        (!error && (!o->flight.result || o->flight.result == ERR_INVALID_PARAMETER))) {
         own_request_free(o);
         return;
     }
@@ -65,7 +67,7 @@ static int on_own_requests_due(sd_event_source *source, uint64_t usec, void *con
     return 0;
 }
 
-void own_request(struct service *s, struct model_command *command)
+static void own_request_begin(struct service *s, struct model_command *command, bool is_once)
 {
     struct own_request *o = calloc(1, sizeof(*o));
     command->actor.program = "clusportd";
@@ -74,7 +76,18 @@ void own_request(struct service *s, struct model_command *command)
         return;
     }
     o->service = s;
+    o->is_once = is_once;
     own_request_send(o);
+}
+
+void own_request(struct service *s, struct model_command *command)
+{
+    own_request_begin(s, command, false);
+}
+
+void own_request_once(struct service *s, struct model_command *command)
+{
+    own_request_begin(s, command, true);
 }
 
 void own_requests_fini(struct service *s)

@@ -230,6 +230,12 @@ static void on_unanswered(struct replication_request *q, uint32_t error, const c
     r->wait.done(&r->wait, error);
 }
 
+static bool is_reader_command(enum command_kind kind)
+{
+    return kind == COMMAND_CLAIM_READER || kind == COMMAND_SAVE_READER ||
+           kind == COMMAND_END_READER;
+}
+
 /* Returns whether the command only stores a program's own data, such as its position. */
 static bool stores_program_data(enum command_kind kind)
 {
@@ -240,12 +246,9 @@ static bool stores_program_data(enum command_kind kind)
     case COMMAND_SET_VALUE:
     case COMMAND_DELETE_VALUE:
     case COMMAND_EXECUTE_BATCH:
-    case COMMAND_CLAIM_READER:
-    case COMMAND_SAVE_READER:
-    case COMMAND_END_READER:
         return true;
     default:
-        return false;
+        return is_reader_command(kind);
     }
 }
 
@@ -348,6 +351,8 @@ static void on_execute(void *context, uint64_t number, const struct model_comman
     const uint32_t code = evicts_needed_node(p, in)
                               ? ERR_CANT_EVICT_ACTIVE_NODE
                               : p->engine->methods->request(p->engine, number, in);
+    if (is_reader_command(in->kind))
+        pipeline_time_reservations(p);
     if (code == ENGINE_ANSWERS_LATER)
         return;
     _cleanup_free_ char *reason = TAKE_PTR(p->reason);
@@ -572,7 +577,8 @@ static void on_engine_caught_up(struct pipeline_wait *w, uint32_t error)
 
 static void on_engine_fenced(void *context, uint32_t node, bool is_fenced)
 {
-    const struct pipeline *p = context;
+    struct pipeline *p = context;
+    pipeline_note_fencing(p, node, is_fenced);
     p->replication->methods->fenced(p->replication, node, is_fenced);
 }
 
@@ -610,20 +616,22 @@ static void on_load(void *context)
  * when they are back. */
 static void on_node_gone(void *context, const char *node_name)
 {
-    const struct pipeline *p = context;
+    struct pipeline *p = context;
     struct model_command in = {.kind = COMMAND_END_READER,
                                .object_id = node_name,
                                .actor = {.node = p->options.engine.node_name,
                                          .program = "clusportd",
                                          .reason = REASON_ENGINE}};
     p->engine->methods->request(p->engine, 0, &in);
+    pipeline_time_reservations(p);
     in.kind = COMMAND_NOTE_LOSSES;
     p->engine->methods->request(p->engine, 0, &in);
 }
 
 static void on_node_met(void *context, uint32_t node)
 {
-    const struct pipeline *p = context;
+    struct pipeline *p = context;
+    pipeline_note_fencing(p, node, false);
     if (p->options.met)
         p->options.met(node);
     if (p->engine && p->engine->methods->watch_node)
@@ -689,7 +697,7 @@ int pipeline_attach(struct pipeline *p)
                                        on_disk_retry, p);
     if (r >= 0)
         r = sd_event_source_set_enabled(p->retry, SD_EVENT_OFF);
-    return r;
+    return r < 0 ? r : pipeline_attach_reservations(p);
 }
 
 struct replication_host pipeline_replication_host(struct pipeline *p)

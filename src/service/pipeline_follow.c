@@ -153,4 +153,5 @@ void pipeline_lead(void *context, bool leads)
         begin_to_lead(p);
     else
         cease_to_lead(p);
+    pipeline_time_reservations(p);
 }

@@ -4,11 +4,13 @@
 
 #include "service/batch.h"
 #include "service/pipeline.h"
+#include "service/reservations.h"
 
 /* The files of the pipeline share these declarations. pipeline.c carries out requests and commits
  * their changes, pipeline_follow.c takes the commits of another node, and pipeline_quorum.c knows
- * whether this node has the present state of the cluster. pipeline_query.c answers questions,
- * and pipeline_life.c opens and closes the parts. */
+ * whether this node has the present state of the cluster. pipeline_readers.c ends the reservations
+ * of readers, pipeline_query.c answers questions, and pipeline_life.c opens and closes the
+ * parts. */
 
 /*                out of memory, or a commit fails
  *   RUNNING ───────────────────────────────────────► FAILED    the model is wrong
@@ -91,6 +93,11 @@ struct pipeline {
     struct pipeline_wait *syncing;      /* the waits for `sync` */
     struct pipeline_wait *next_syncing; /* the waits for the next sync */
     struct replication_request sync;
+
+    /* pipeline_readers.c */
+    struct reservations reservations;
+    sd_event_source *reservation_timer;
+    struct map *fenced_nodes; /* has the ids of those that have not joined since; may be NULL */
 };
 
 /* pipeline.c */
@@ -111,6 +118,12 @@ void pipeline_follow_journal(struct pipeline *p);
 /* These implement replication_host.lead and replication_host.committed. */
 void pipeline_lead(void *context, bool leads);
 void pipeline_committed(void *context, const struct journal_batch *b);
+
+/* pipeline_readers.c */
+int pipeline_attach_reservations(struct pipeline *p);
+/* Must follow each change of a reader on the leader, and each change of the leader. */
+void pipeline_time_reservations(struct pipeline *p);
+void pipeline_note_fencing(struct pipeline *p, uint32_t node, bool is_fenced);
 
 /* pipeline_quorum.c */
 void pipeline_show_quorum(struct pipeline *p);

@@ -141,6 +141,9 @@ void pipeline_destroy(struct pipeline *p)
     sd_event_source_disable_unref(p->after_events);
     sd_event_source_disable_unref(p->next_round);
     sd_event_source_disable_unref(p->retry);
+    sd_event_source_disable_unref(p->reservation_timer);
+    reservations_fini(&p->reservations);
+    map_destroy(p->fenced_nodes);
     feed_unref(p->feed);
     feed_writer_destroy(p->writer);
     journal_close(p->journal);

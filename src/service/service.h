@@ -40,6 +40,9 @@ struct service {
     bool asks_for_forecast;           /* a question for these waits is under way */
     struct own_request *own_requests; /* failed requests, which own_again repeats */
     sd_event_source *own_again;
+    struct hold *holds; /* see holds.h */
+    sd_event_source *holds_timer;
+    uint64_t holds_look_usec;
     uint64_t run;            /* a random number that identifies this run of the service */
     uint64_t last_handle_id; /* counts context handles */
     int listen_fd;           /* the socket, until the node is up and the RPC server takes it */
@@ -68,6 +71,7 @@ void readers_end_earlier(struct service *s); /* releases those of earlier runs o
 /* Sends a command in the service's own name, and repeats it until it succeeds. If the service ends
  * first, its next start sends the command again. */
 void own_request(struct service *s, struct model_command *command);
+void own_request_once(struct service *s, struct model_command *command); /* does not repeat it */
 void own_requests_fini(struct service *s);
 /* Stores the manufacturer, model and serial number of this machine in its node. */
 void hardware_describe(struct service *s);

@@ -319,6 +319,7 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
         return -1;
     if (add_service_conditions(r->service, status) < 0 ||
         add_admitted_users(&r->service->access, status) < 0 ||
+        holds_add_readers(request_model(r), status) < 0 ||
         add_warning_list(request_model(r), warning, status) < 0 ||
         add_lack_of_quorum(r->service->pipeline, status) < 0)
         return -1;

@@ -109,8 +109,9 @@ static void describe_cluster(const struct cluster *c, struct buffer *out)
     buffer_printf(out, " %s %d%d %u", c->quorum_resource_id, c->is_mirror, c->has_start_order,
                   c->incarnations);
     for (size_t i = 0; i < c->reader_count; i++)
-        buffer_printf(out, " %s %s %" PRIu64, c->readers[i].name, c->readers[i].holder,
-                      c->readers[i].revision);
+        buffer_printf(out, " %s %s %" PRIu64 " %" PRIu64 " %s %s %" PRIu32, c->readers[i].name,
+                      c->readers[i].holder, c->readers[i].revision, c->readers[i].turn,
+                      c->readers[i].port ?: "-", c->readers[i].local ?: "-", c->readers[i].wait_ms);
     for (size_t i = 0; i < c->set_count; i++) {
         buffer_printf(out, " %s %s", c->sets[i].id, c->sets[i].name);
         describe_table(&c->sets[i].values, out);

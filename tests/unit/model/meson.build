@@ -8,3 +8,8 @@ foreach name : ['command', 'damaged_rows', 'follow', 'json_text', 'large_keys', 
     executable('test_model_' + name, 'test_' + name + '.c', dependencies: [model_fixture, name == 'no_memory' ? no_memory_dep : []]),
     suite: 'unit', timeout: 120)
 endforeach
+
+test('model-turns',
+  executable('test_model_turns', 'test_turns.c', objects: clusportd.extract_objects('reservations.c'),
+    dependencies: [model_fixture, port_dep]),
+  suite: ['unit', 'long'], timeout: 120)
