@@ -25,8 +25,9 @@ enum event_column {
     COLUMN_CLUSTER,
     COLUMN_FAILURE,
     COLUMN_SELECTION,
+    COLUMN_TURN,
 };
-_Static_assert(COLUMN_SELECTION + 1 == EVENT_COLUMN_COUNT, "each column has a buffer");
+_Static_assert(COLUMN_TURN + 1 == EVENT_COLUMN_COUNT, "each column has a buffer");
 
 static inline void put_text_cell(struct buffer *out, const char *text)
 {
@@ -161,6 +162,7 @@ static void put_event_cells(struct buffer *of, const struct event *e)
     else
         event_put_failure(&of[COLUMN_FAILURE], c, e->names);
     put_text_cell(&of[COLUMN_SELECTION], n->selection);
+    json_put_number(&of[COLUMN_TURN], (int64_t)e->turn);
 }
 
 size_t event_columns_size(const struct event_columns *t)

@@ -14,6 +14,7 @@ struct event {
     const struct event_names *names;
     const char *history; /* the new history that a loss reports, or "" */
     const char *user;    /* who has asked for the change, or "" */
+    uint64_t turn;       /* of the port's reader, or 0 */
 };
 
 /* The encoders append no NUL and no line feed. A lack of memory marks `out` as failed. */

@@ -155,6 +155,8 @@ void event_put_json(struct buffer *out, const struct event *e)
         put_event_actor(out, &c->actor, e->user);
     if (n->lost_first && !n->new_history)
         put_event_loss(out, n);
+    if (e->turn != 0)
+        put_number_member(out, "turn", e->turn);
     put_member_unless_empty(out, "history", e->history);
     put_member_unless_empty(out, "cluster", e->names->cluster);
     json_end(out, '}');

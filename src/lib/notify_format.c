@@ -10,6 +10,7 @@
 #include "event/columns.h"
 #include "event/event.h"
 #include "lib/api.h"
+#include "lib/notify_turn.h"
 #include "lib/port_names.h"
 
 #define LARGEST_BATCH (1u << 20) /* ClusportGetEvents() adds no event to so many bytes */
@@ -63,6 +64,11 @@ uint32_t notify_format_attach(struct notify_port *p, struct api_object *cluster,
         port_names_attach_locked(&f->names, p, cluster, f->form, filters, count, begins_later);
     pthread_mutex_unlock(&p->lock);
     return error;
+}
+
+void notify_format_start_over_locked(struct notify_port *p)
+{
+    port_names_note_missed(&p->format->names);
 }
 
 const struct event_names *notify_format_names(const struct notify_format *f)
@@ -137,7 +143,8 @@ static bool prepare_event_locked(struct notify_port *p, const struct port_notifi
     *ret = (struct event){.notification = n,
                           .names = &f->names.table,
                           .history = n->new_history ? notify_rollback_history_locked(p) : "",
-                          .user = notify_format_user_locked(p, &n->change)};
+                          .user = notify_format_user_locked(p, &n->change),
+                          .turn = notify_turn_of_event_locked(p, n)};
     return port_names_advance(&f->names, n);
 }
 
@@ -233,7 +240,7 @@ DWORD WINAPI ClusportGetEvents(HCHANGE hPort, DWORD dwMilliseconds, DWORD dwMaxC
     }
     buffer_append_zero(&b.out, sizeof(events));
     events.dwCount = fill_batch_locked(p, &n, dwMaxCount, &b);
-    if (port_position(p->port, &revision)) {
+    if (notify_port_position_locked(p, &revision)) {
         events.ullRevision = revision;
         snprintf(events.szHistory, sizeof(events.szHistory), "%s",
                  notify_rollback_history_locked(p));

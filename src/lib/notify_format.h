@@ -14,6 +14,7 @@ bool notify_format_is_known(DWORD format);
 uint32_t notify_format_attach(struct notify_port *p, struct api_object *cluster, DWORD format,
                               const struct port_registration *filters, size_t count,
                               bool begins_later);
+void notify_format_start_over_locked(struct notify_port *p); /* the port has a new position */
 const struct event_names *notify_format_names(const struct notify_format *f);
 void notify_format_destroy(struct notify_format *f); /* accepts NULL */
 

@@ -6,6 +6,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify_port.h"
+#include "lib/notify_turn.h"
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
@@ -54,9 +55,11 @@ void notify_lease_await(struct notify_port *p)
 
 int64_t notify_lease_end_ns_locked(const struct notify_port *p)
 {
+    const int64_t turn_end_ns = p->turn ? notify_turn_lease_end_ns_locked(p) : INT64_MAX;
     if (!has_lease(p))
-        return INT64_MAX;
-    return clock_now_ns(CLOCK_MONOTONIC) + (LEASE_MS - lease_age_ms(p)) * NS_PER_MS;
+        return turn_end_ns;
+    return MIN(clock_now_ns(CLOCK_MONOTONIC) + (LEASE_MS - lease_age_ms(p)) * NS_PER_MS,
+               turn_end_ns);
 }
 
 const char *notify_stale_reason_locked(const struct notify_port *p)

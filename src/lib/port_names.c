@@ -37,7 +37,7 @@ void port_names_fini(struct port_names *n)
 
 /* ---- following changes ---- */
 
-static void note_missed_names(struct port_names *n)
+void port_names_note_missed(struct port_names *n)
 {
     n->has_missed = true;
     n->asked_generation = 0;
@@ -57,14 +57,14 @@ static enum port_source_result on_port_wants_change(struct port_source *s, uint6
         n->reader->methods->next(n->reader, from, all, ret, ret_size, ret_next);
     if (result == SOURCE_RECORD && filter_has_kind(n->naming_kinds, change_peek_kind(*ret)) &&
         change_decode(*ret, *ret_size, &c) == 0 && event_names_learn(&n->table, &c) < 0)
-        note_missed_names(n);
+        port_names_note_missed(n);
     return result;
 }
 
 bool port_names_advance(struct port_names *n, const struct port_notification *to)
 {
     if (to->lost_first)
-        note_missed_names(n);
+        port_names_note_missed(n);
     /* A port that reads old changes learns here of objects that are gone by now. */
     return to->change.kind == CHANGE_NONE || event_names_learn(&n->table, &to->change) == 0;
 }

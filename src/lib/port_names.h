@@ -35,6 +35,8 @@ uint32_t port_names_attach_locked(struct port_names *n, struct notify_port *p,
                                   const struct port_registration *filters, size_t count,
                                   bool begins_later);
 void port_names_fini(struct port_names *n);
+/* Makes the port read the names again before its next event, because it has not passed changes. */
+void port_names_note_missed(struct port_names *n);
 
 /* Returns whether port_names_fetch_locked() must come before a peeked change is written. The port
  * is locked. */

@@ -407,6 +407,12 @@ static bool peek_currency(struct port *p, const char *reason, struct port_notifi
     return true;
 }
 
+bool port_peek_stale(struct port *p, const char *reason, struct port_notification *ret)
+{
+    p->peeked = PEEKED_NONE;
+    return peek_currency(p, reason, ret);
+}
+
 enum port_result port_peek(struct port *p, struct port_source *s, struct port_notification *ret)
 {
     bool is_at_end = false;

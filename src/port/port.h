@@ -294,6 +294,9 @@ enum port_result {
  * happens in between; only the events of port_currency come and go as the facts do. An unreadable
  * record is skipped and counted as lost. */
 enum port_result port_peek(struct port *p, struct port_source *s, struct port_notification *ret);
+/* Peeks only at PORT_STALE, for an owner that lets the port deliver nothing else. Returns false if
+ * the program knows that the port is stale, or has not asked for it. */
+bool port_peek_stale(struct port *p, const char *reason, struct port_notification *ret);
 void port_consume(struct port *p);
 
 #endif

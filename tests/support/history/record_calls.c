@@ -268,6 +268,8 @@ static void put_create(struct line *l, HCLUSTER cluster, const CLUSPORT_FILTER *
         put_number(l, "snapshot", 1);
     if (options && options->cbSize > offsetof(CLUSPORT_OPTIONS, dwFormat))
         put_number(l, "format", options->dwFormat & ~CLUSPORT_FORMAT_FOREIGN_USERS);
+    if (options && options->cbSize > offsetof(CLUSPORT_OPTIONS, pszReader) && options->pszReader)
+        put_number(l, "reader", 1);
 }
 
 RECORDED(DWORD, ClusportCreatePort,

@@ -274,7 +274,7 @@ class History:
                 h.port = Port(h, 1 if c.f == "CreateClusterNotifyPort" else 2, c)
                 self.ports.append(h.port)
             self._add(c, table, c.result)
-        elif c.f == "ClusportCreatePort" and c.result == 0:
+        elif c.f == "ClusportCreatePort" and c.result == 0 and not c.a.get("reader"):
             h = self._open(c, c.o["port"], "port", "", None)
             h.port = Port(h, 3, c)
             h.port.since, h.port.snapshot = c.a.get("since"), bool(c.a.get("snapshot"))
