@@ -17,21 +17,29 @@
 
 void hook_batch_add(struct hook_batch *b, const CLUSPORT_NOTIFICATION *n)
 {
+    if (n->ullTurn && b->turn && n->ullTurn != b->turn) {
+        hook_batch_fini(b);
+        *b = (struct hook_batch){};
+    }
+    b->turn = n->ullTurn ?: b->turn;
+    b->has_current |= strcmp(n->pszKind, "port.current") == 0;
+    if (n->dwKey == WATCH_OWN_KEY)
+        return;
     if (b->count++ == 0)
         b->first_revision = n->ullRevision;
     else
         b->lines.data[b->lines.size - 1] = '\n'; /* in place of the NUL */
     if (buffer_append(&b->lines, n->pszFormatted, strlen(n->pszFormatted) + 1) < 0)
         or_exit(NULL);
-    b->last_revision = n->ullRevision;
+    b->has_initial |= n->fInitial;
     b->has_loss |= strcmp(n->pszKind, "port.lost") == 0;
 }
 
-static bool is_within_snapshot(struct hook_batch_source *s)
+static bool is_within_snapshot(const struct hook_batch *b, struct hook_batch_source *s)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
-    s->awaits_snapshot =
-        s->awaits_snapshot && ClusportGetPosition(s->port, &position) == ERROR_IO_PENDING;
+    s->awaits_snapshot = (s->is_of_reader ? b->has_initial : s->awaits_snapshot) &&
+                         ClusportGetPosition(s->port, &position) == ERROR_IO_PENDING;
     return s->awaits_snapshot;
 }
 
@@ -45,7 +53,7 @@ DWORD hook_batch_collect(struct hook_batch *b, const CLUSPORT_NOTIFICATION *firs
     for (;;) {
         const bool is_complete = has_notice || b->count >= max_count ||
                                  b->lines.size >= LARGEST_SIZE || deadline_left(&end) == 0;
-        const bool must_go_on = is_within_snapshot(s);
+        const bool must_go_on = is_within_snapshot(b, s);
         if (is_complete && !must_go_on)
             return ERROR_SUCCESS;
         const DWORD pause_ms = must_go_on ? PAUSE_MS : MIN(PAUSE_MS, deadline_left(&end));
@@ -57,7 +65,7 @@ DWORD hook_batch_collect(struct hook_batch *b, const CLUSPORT_NOTIFICATION *firs
             hook_batch_add(b, n);
             has_notice = !*n->pszObject;
             ClusportFreeNotification(n);
-        } else if (r == WAIT_TIMEOUT && !is_within_snapshot(s)) {
+        } else if (r == WAIT_TIMEOUT && !is_within_snapshot(b, s)) {
             return ERROR_SUCCESS;
         } else if (r != WAIT_TIMEOUT || wait_ms == 0) {
             return r;

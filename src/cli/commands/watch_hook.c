@@ -115,6 +115,8 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
         setenv_json(all[i].variable, json_object_get(event, all[i].key));
     setenv_json("CLUSPORT_REASON", json_object_get(json_object_get(event, "actor"), "reason"));
     setenv_json("CLUSPORT_USER", json_object_get(json_object_get(event, "actor"), "user"));
+    json_auto_t *turn = h->turn ? or_exit(json_integer((json_int_t)h->turn)) : NULL;
+    setenv_json("CLUSPORT_TURN", turn);
     set_fact_variables(event);
     if (event)
         alert_set_variables(&h->alert, event);
@@ -279,10 +281,10 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const char *lines,
     int input = memory_file_with(lines), status = 0;
     json_auto_t *event = parse_last_event(lines);
     attempts->delay_ms = 0;
-    if (attempts->count++ == 0) {
-        attempts->give_up = deadline_after(h->retry_ms);
+    if (attempts->count == 0 || attempts->revision == 0)
         show_event_to_alert(&h->alert, event, lines);
-    }
+    if (attempts->count++ == 0)
+        attempts->give_up = deadline_after(h->retry_ms);
     pid_t pid = hook_spawn(h, input, -1, event);
     close(input);
     if (pid < 0)
@@ -380,13 +382,19 @@ static bool exchange_lines(struct hook *h, const char *line)
     }
 }
 
-static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event)
+static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event,
+                         struct hook_attempts *attempts)
 {
     _cleanup_free_ char *line = join_two(event, "\n", "");
-    for (int i = 0; i < TRIES && (h->pid > 0 || hook_open_pipe(h)); i++) {
+    attempts->delay_ms = 0;
+    if (h->pid > 0 || hook_open_pipe(h)) {
         if (exchange_lines(h, line))
             return EXIT_DONE;
         hook_end(h);
+        if (++attempts->count < TRIES) {
+            attempts->delay_ms = 1;
+            return EXIT_DONE;
+        }
     }
     _cleanup_free_ char *summary = event_summary(event),
                         *format = describe_script_format(h->command);
@@ -396,7 +404,8 @@ static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event)
 
 int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts)
 {
-    return h->is_pipe ? hook_run_pipe(cli, h, lines) : hook_run_exec(cli, h, lines, attempts);
+    return h->is_pipe ? hook_run_pipe(cli, h, lines, attempts)
+                      : hook_run_exec(cli, h, lines, attempts);
 }
 
 /* ---- the last events before a stop ---- */

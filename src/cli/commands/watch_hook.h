@@ -19,6 +19,7 @@ struct hook {
     DWORD retry_ms;         /* time for which --exec repeats an event; may be INFINITE */
     int pid, input, output; /* process of --pipe and its pipes; pid is 0 if none runs */
     uint64_t answers;       /* lines of that process that no event has taken yet */
+    ULONGLONG turn;         /* of the next events; 0 without one */
     struct alert alert;
     /* These are for hook_defer_stop(). */
     bool defers_stop, is_finishing;
@@ -28,7 +29,7 @@ struct hook {
 
 /* The attempts to deliver one event. It is zeroed before the first. */
 struct hook_attempts {
-    ULONGLONG revision; /* revision of the event */
+    ULONGLONG revision; /* revision of the event, or 0 if these attempts may be for several */
     unsigned count;
     struct deadline give_up;
     DWORD delay_ms; /* time until the next attempt; 0 if none follows */

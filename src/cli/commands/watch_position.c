@@ -16,7 +16,6 @@
 #include "base/macro.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
-#include "cli/text/utf8.h"
 
 /* The position file has one line of fixed size: a revision and the name of its history, padded with
  * spaces. It is written in place. After a power cut it may hold an older revision; then events are
@@ -28,90 +27,12 @@
 #define PADDING "        " /* each release has ended its line with at least these spaces */
 #define MAX_READ 4096      /* comments may come before the position */
 
-/* Reads the port's position, and returns whether it differs from the saved one. The cluster keeps
- * only the revision of a reader. */
+/* Reads the port's position, and returns whether it differs from that of the file. */
 static bool position_has_moved(const struct position *p, HCHANGE port, CLUSPORT_POSITION *ret)
 {
     *ret = (CLUSPORT_POSITION){.cbSize = sizeof(*ret)};
-    return (p->reader || p->fd >= 0) && ClusportGetPosition(port, ret) == ERROR_SUCCESS &&
-           (ret->ullRevision != p->at.ullRevision ||
-            (!p->reader && strcmp(ret->szHistory, p->at.szHistory) != 0));
-}
-
-#define CLAIM_AGAIN_MS 500u
-
-static DWORD claim_named_reader(struct cli *cli, const struct position *p, ULONGLONG since,
-                                ULONGLONG *ret_done)
-{
-    _cleanup_free_ WCHAR *name = wide_from_text(p->reader);
-    return ClusportClaimReader(cli->cluster, name, since, ret_done);
-}
-
-static bool is_disk_error(DWORD r)
-{
-    return r == ERROR_DISK_FULL || r == ERROR_IO_DEVICE;
-}
-
-static bool may_claim_later(DWORD r)
-{
-    return r == ERROR_SHARING_VIOLATION || r == RPC_S_SERVER_UNAVAILABLE || is_disk_error(r) ||
-           r == ERROR_CLUSTER_NODE_NOT_READY || r == RPC_S_CALL_FAILED; /* there is no leader */
-}
-
-int position_claim(struct cli *cli, struct position *p, const struct deadline *deadline,
-                   CLUSPORT_OPTIONS *port)
-{
-    ULONGLONG since = port->ullSince;
-    DWORD r = port->fSince ? ERROR_SUCCESS : ClusportGetRevision(cli->cluster, &since);
-    bool has_explained = false;
-    p->is_lost = false;
-    while (r == ERROR_SUCCESS &&
-           may_claim_later(r = claim_named_reader(cli, p, since, &port->ullSince))) {
-        if (is_disk_error(r) && !has_explained)
-            cli_fail(cli, r, "cannot claim the name '%s' yet, and waits", p->reader);
-        has_explained |= is_disk_error(r);
-        const DWORD left = deadline_left(deadline);
-        if (left == 0)
-            return EXIT_TIMED_OUT;
-        Sleep(MIN(left, CLAIM_AGAIN_MS));
-        r = ERROR_SUCCESS;
-    }
-    port->fSince = TRUE;
-    p->at = (CLUSPORT_POSITION){.ullRevision = port->ullSince};
-    return r == ERROR_SUCCESS
-               ? EXIT_DONE
-               : cli_fail(cli, r, "cannot claim the name '%s' of --once-per-cluster", p->reader);
-}
-
-void position_release(struct cli *cli, struct position *p)
-{
-    _cleanup_free_ WCHAR *name = p->reader ? wide_from_text(p->reader) : NULL;
-    p->is_lost = name && ClusportEndReader(cli->cluster, name, FALSE) != ERROR_DISK_FULL;
-}
-
-bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision)
-{
-    ULONGLONG done = 0;
-    if (!p->reader)
-        return true;
-    DWORD r = claim_named_reader(cli, p, p->at.ullRevision, &done);
-    /* After a rollback the position lies ahead, and the port's report of that must be handled. */
-    if (r == ERROR_INVALID_PARAMETER && ClusportGetRevision(cli->cluster, &done) == ERROR_SUCCESS)
-        r = claim_named_reader(cli, p, done, &done);
-    /* With a full disk no other program can take over, and failures are still events. */
-    if (r == ERROR_DISK_FULL)
-        return !p->is_lost;
-    p->is_lost = r != ERROR_SUCCESS;
-    return !p->is_lost && (revision == 0 || revision > done);
-}
-
-static DWORD save_reader_position(struct cli *cli, struct position *p, const CLUSPORT_POSITION *now)
-{
-    _cleanup_free_ WCHAR *name = wide_from_text(p->reader);
-    const DWORD r = ClusportSaveReader(cli->cluster, name, now->ullRevision);
-    if (r == ERROR_SUCCESS)
-        p->at = *now;
-    return r;
+    return p->fd >= 0 && ClusportGetPosition(port, ret) == ERROR_SUCCESS &&
+           (ret->ullRevision != p->at.ullRevision || strcmp(ret->szHistory, p->at.szHistory) != 0);
 }
 
 static int write_position_file(struct position *p, const CLUSPORT_POSITION *now)
@@ -127,37 +48,26 @@ static int write_position_file(struct position *p, const CLUSPORT_POSITION *now)
     return 0;
 }
 
+/* After a failed acknowledgement the library tries again, and decides what is delivered. */
 int position_save(struct cli *cli, struct position *p, HCHANGE port)
 {
     CLUSPORT_POSITION now;
-    if (!position_has_moved(p, port, &now))
-        return EXIT_DONE;
-    if (!p->reader) {
-        const int r = write_position_file(p, &now);
-        return r < 0 ? cli_fail(cli, 0, "cannot write the position: %s", strerror(-r)) : EXIT_DONE;
-    }
-    const DWORD r = save_reader_position(cli, p, &now);
-    if (r == ERROR_DISK_FULL)
-        cli_fail(cli, r, "cannot save the position yet, so a takeover would repeat this event");
-    else if (r != ERROR_SUCCESS)
-        p->is_lost = true; /* the next claim returns the last saved revision */
-    return p->is_lost ? EXIT_ERROR : EXIT_DONE;
+    if (p->is_of_reader && ClusportAcknowledge(port) == ERROR_DISK_FULL)
+        cli_fail(cli, ERROR_DISK_FULL,
+                 "cannot save the position yet, so a takeover would repeat this event");
+    const int r = position_has_moved(p, port, &now) ? write_position_file(p, &now) : 0;
+    return r < 0 ? cli_fail(cli, 0, "cannot write the position: %s", strerror(-r)) : EXIT_DONE;
 }
 
 int position_skip(struct cli *cli, struct position *p, HCHANGE port)
 {
     CLUSPORT_POSITION now;
-    ULONGLONG done;
     if (p->is_new)
         return position_save(cli, p, port);
-    if (!position_has_moved(p, port, &now))
-        return EXIT_DONE;
-    if (!p->reader)
+    if (p->is_of_reader)
+        ClusportAcknowledge(port);
+    else if (position_has_moved(p, port, &now))
         write_position_file(p, &now);
-    else if (save_reader_position(cli, p, &now) == ERROR_SHARING_VIOLATION &&
-             claim_named_reader(cli, p, p->at.ullRevision, &done) == ERROR_SUCCESS &&
-             done < now.ullRevision) /* a lost connection has ended the claim */
-        save_reader_position(cli, p, &now);
     return EXIT_DONE;
 }
 

@@ -7,29 +7,18 @@
 #include <clusport.h>
 
 #include "cli/cli.h"
-#include "cli/requests/deadline.h"
 
 /* A position records which events are handled. */
 struct position {
     int fd; /* the position file, or -1 */
     const char *path;
     bool is_new;          /* the file has no position yet */
-    const char *reader;   /* name under which the cluster keeps the position instead, or NULL */
-    bool is_lost;         /* another program may have claimed the reader */
+    bool is_of_reader;    /* the cluster keeps the position instead */
     CLUSPORT_POSITION at; /* position that was saved last */
 };
 
 /* Opens or creates the file, and sets `port` to begin after its position. Returns an exit code. */
 int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port);
-/* Waits until this program holds the reader's name in the cluster, and sets `port` to begin where
- * the previous holder ended. Returns an exit code. */
-int position_claim(struct cli *cli, struct position *p, const struct deadline *deadline,
-                   CLUSPORT_OPTIONS *port);
-/* Lets another program claim the reader, until position_owns() is called. */
-void position_release(struct cli *cli, struct position *p);
-/* Returns whether this program must handle the event. It claims the reader again, because a lost
- * connection also loses the claim. */
-bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision);
 /* Writes the port's initial position to a new file and syncs it: if a power cut lost the file, the
  * next start would skip events. A port that begins with a snapshot has no position until the
  * snapshot ends. Returns an exit code. */

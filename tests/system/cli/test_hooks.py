@@ -434,7 +434,6 @@ class Hooks(CommandTest):
         self.assertEqual(watch.stdout.readline(), "port.stale disconnected\n")
         self.service.start()
         self.assertEqual(watch.stdout.readline(), "port.current\n")
-        self.assertIn("cannot be combined", self.refused(2, "watch", "--filter", "group.*,port.stale", "--once-per-cluster", "a", "--exec", "true"))
 
     def test_a_watch_that_cannot_become_current_exits(self):
         write(self.position, "1 0123456789abcdef\n")

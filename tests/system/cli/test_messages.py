@@ -107,7 +107,6 @@ watch --limit 0 | watch: --limit must be
 watch --limit 25d | watch: --limit must be
 watch --since 0 --initial | watch: --since and --initial cannot
 watch --once-per-cluster a | watch: --once-per-cluster needs
-watch --once-per-cluster a --exec b --initial | watch: --once-per-cluster needs
 watch --once-per-cluster a --exec b --position c | watch: --once-per-cluster needs
 watch --filter group.added,nothing | watch: there is no kind 'group.added,nothing'
 watch --filter 'nothing.*' | watch: there is no kind

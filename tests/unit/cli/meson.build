@@ -8,6 +8,5 @@ endforeach
 test('cli-waiting',
   executable('test_cli_waiting', 'test_waiting.c', c_args: '-Wno-unused-parameter', link_with: cli_lib,
     dependencies: [cli_dependencies, frozen_clock_dep],
-    link_args: '-Wl,--wrap=cluster_status,--wrap=ClusportCreatePort,--wrap=ClusportGetNotification,--wrap=Sleep,'
-      + '--wrap=ClusportGetRevision,--wrap=ClusportGetPosition,--wrap=ClusportClaimReader,--wrap=ClusportSaveReader'),
+    link_args: '-Wl,--wrap=cluster_status,--wrap=ClusportCreatePort,--wrap=ClusportGetNotification'),
   suite: 'unit')

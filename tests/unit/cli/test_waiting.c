@@ -3,7 +3,6 @@
 #include "base/macro.h"
 #include "capture.h"
 #include "cli/commands/node_drain.h"
-#include "cli/commands/watch_position.h"
 #include "cli/requests/deadline.h"
 #include "cli/status/cluster_status.h"
 #include "support/frozen_clock.h"
@@ -11,7 +10,7 @@
 #include "support/wrap.h"
 
 /* These tests check waits that take many seconds with a real cluster, and failures that it cannot be made to have. They
- * simulate the cluster and the clock. tests/system/cli checks drains and --once-per-cluster with a real service. */
+ * simulate the cluster and the clock. tests/system/cli checks drains with a real service. */
 
 static struct cli cli;
 
@@ -130,117 +129,12 @@ static void a_pause_fails_without_a_status(void **state)
     assert_int_equal(print_paused_node(&cli, "n1"), EXIT_ERROR);
 }
 
-/* ---- a reader of the cluster ---- */
-
-static struct simulated_reader {
-    ULONGLONG saved; /* 0 for a new reader */
-    ULONGLONG port_revision;
-    DWORD claim_errors[5]; /* results of the next claims, up to ERROR_SUCCESS */
-    DWORD save_error, position_error, revision_error;
-    int failed_claims;
-} reader;
-
-WRAP(void, Sleep, DWORD ms)
-{
-    clock_run_ms(ms);
-}
-
-WRAP(DWORD, ClusportGetRevision, HCLUSTER cluster, ULONGLONG *ret)
-{
-    *ret = 50;
-    return reader.revision_error;
-}
-
-WRAP(DWORD, ClusportGetPosition, HCHANGE port, CLUSPORT_POSITION *ret)
-{
-    ret->ullRevision = reader.port_revision;
-    return reader.position_error;
-}
-
-WRAP(DWORD, ClusportClaimReader, HCLUSTER cluster, LPCWSTR name, ULONGLONG since, ULONGLONG *ret)
-{
-    if (reader.claim_errors[reader.failed_claims] != ERROR_SUCCESS)
-        return reader.claim_errors[reader.failed_claims++];
-    *ret = reader.saved ? reader.saved : since;
-    return ERROR_SUCCESS;
-}
-
-WRAP(DWORD, ClusportSaveReader, HCLUSTER cluster, LPCWSTR name, ULONGLONG revision)
-{
-    if (reader.save_error == ERROR_SUCCESS)
-        reader.saved = revision;
-    return reader.save_error;
-}
-
-static void a_claim_waits_for_the_other_holder_and_for_a_leader(void **state)
-{
-    struct position p = {.fd = -1, .reader = "r", .is_lost = true};
-    const struct deadline never = deadline_after(INFINITE);
-    CLUSPORT_OPTIONS port = {0};
-    reader = (struct simulated_reader){
-        .saved = 40,
-        .claim_errors = {ERROR_SHARING_VIOLATION, RPC_S_SERVER_UNAVAILABLE,
-                         ERROR_CLUSTER_NODE_NOT_READY, RPC_S_CALL_FAILED}};
-    const uint64_t began_us = frozen_clock_us();
-    assert_int_equal(position_claim(&cli, &p, &never, &port), EXIT_DONE);
-    assert_int_equal(frozen_clock_us() - began_us, 4 * 500000);
-    assert_true(port.fSince && port.ullSince == 40 && p.at.ullRevision == 40 && !p.is_lost);
-
-    reader = (struct simulated_reader){0};
-    assert_int_equal(position_claim(&cli, &p, &never, &(CLUSPORT_OPTIONS){0}), EXIT_DONE);
-    assert_int_equal(p.at.ullRevision, 50); /* a new reader begins at the cluster's revision */
-
-    reader = (struct simulated_reader){.claim_errors = {ERROR_ACCESS_DENIED}};
-    assert_int_equal(position_claim(&cli, &p, &never, &port), EXIT_ERROR);
-    reader = (struct simulated_reader){.revision_error = ERROR_INVALID_HANDLE};
-    assert_int_equal(position_claim(&cli, &p, &never, &(CLUSPORT_OPTIONS){0}), EXIT_ERROR);
-}
-
-static void only_the_holder_handles_events_and_only_new_ones(void **state)
-{
-    struct position p = {.fd = -1, .reader = "r", .at.ullRevision = 40};
-    reader = (struct simulated_reader){.saved = 41, .claim_errors = {ERROR_SHARING_VIOLATION}};
-    assert_true(!position_owns(&cli, &p, 42) && p.is_lost);
-    assert_true(!position_owns(&cli, &p, 41) && !p.is_lost);
-    assert_true(position_owns(&cli, &p, 42));
-    assert_true(position_owns(&cli, &p, 0)); /* an event of the port itself */
-}
-
-static void only_a_new_position_is_saved(void **state)
-{
-    struct position p = {.fd = -1, .reader = "r", .at.ullRevision = 40};
-    reader = (struct simulated_reader){.port_revision = 41};
-    assert_int_equal(position_save(&cli, &p, NULL), EXIT_DONE);
-    assert_int_equal(reader.saved, 41);
-
-    reader.save_error = ERROR_SHARING_VIOLATION;
-    assert_int_equal(position_save(&cli, &p, NULL), EXIT_DONE);
-    reader.port_revision = 42;
-    reader.position_error = ERROR_INVALID_STATE;
-    assert_true(position_save(&cli, &p, NULL) == EXIT_DONE && !p.is_lost);
-    reader.position_error = ERROR_SUCCESS;
-    assert_true(position_save(&cli, &p, NULL) == EXIT_ERROR && p.is_lost);
-}
-
-static void a_position_that_only_skips_events_is_optional(void **state)
-{
-    struct position p = {.fd = -1, .reader = "r", .at.ullRevision = 40};
-    reader = (struct simulated_reader){.port_revision = 41, .save_error = ERROR_IO_DEVICE};
-    assert_true(position_skip(&cli, &p, NULL) == EXIT_DONE && !p.is_lost);
-    reader.save_error = ERROR_SUCCESS;
-    assert_true(position_skip(&cli, &p, NULL) == EXIT_DONE && reader.saved == 41);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(deadlines_count_down_to_zero),
         cmocka_unit_test(a_drain_reports_only_news_and_not_too_often),
         cmocka_unit_test(a_pause_fails_without_a_status),
-        cmocka_unit_test(a_claim_waits_for_the_other_holder_and_for_a_leader),
-        cmocka_unit_test(only_the_holder_handles_events_and_only_new_ones),
-        cmocka_unit_test(only_a_new_position_is_saved),
-        cmocka_unit_test(a_position_that_only_skips_events_is_optional),
     };
     clock_freeze_system(0, 0);
     return cmocka_run_group_tests(tests, NULL, NULL);
