@@ -88,7 +88,7 @@ class Wait(ctypes.Structure):
 
 class Options(ctypes.Structure):
     _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p),
-                ("format", DWORD)]
+                ("format", DWORD), ("reader", c_char_p), ("limit", DWORD)]
 
 
 class Position(ctypes.Structure):
@@ -116,6 +116,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportReadObjects": (DWORD, c_void_p, POINTER(Query), POINTER(POINTER(Objects))),
     "ClusportWait": (DWORD, c_void_p, POINTER(Wait), DWORD),
     "ClusportGetRevision": (DWORD, c_void_p, POINTER(c_uint64)),
+    "ClusportAcknowledge": (DWORD, c_size_t),
     "ClusportGetPosition": (DWORD, c_size_t, POINTER(Position)),
     "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),
     "ClusportGetIncidents": (DWORD, c_void_p, POINTER(IncidentFilter), POINTER(c_void_p)),

@@ -21,6 +21,7 @@ from ._errors import Error, check_code, check_handle
 from ._objects import GivenObjects, Group, Node, Resource, _Objects, name_objects
 from ._position import FilePath, Position
 from ._problems import Problem, read_problems
+from ._reader import ReaderWatch
 from ._reading import INFO, Info, read
 from ._selection import Names, select
 from ._types import warn_of_unknown_properties
@@ -197,9 +198,17 @@ class Cluster:
 
     def watch(self, filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
               since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
-              position: Optional[FilePath] = None) -> Watch:
+              position: Optional[FilePath] = None, once_per_cluster: Optional[str] = None,
+              limit: float = 60) -> Watch:
         """Works like clusport.watch()."""
-        return Watch(self, filter, select(name_objects(self, objects), groups, types), since, initial, timeout, position)
+        selection = select(name_objects(self, objects), groups, types)
+        if once_per_cluster is None:
+            return Watch(self, filter, selection, since, initial, timeout, position)
+        if position is not None:
+            raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER,
+                        "`position` and `once_per_cluster` exclude each other")
+        return ReaderWatch(self, filter, selection, since, initial, timeout, once_per_cluster,
+                           limit)
 
     # ---- registry: keys and values that every node shares ----
 
@@ -242,7 +251,9 @@ class Cluster:
 
 def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
           since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
-          socket: Optional[str] = None, cluster: Optional[str] = None, position: Optional[FilePath] = None) -> Watch:
+          socket: Optional[str] = None, cluster: Optional[str] = None,
+          position: Optional[FilePath] = None, once_per_cluster: Optional[str] = None,
+          limit: float = 60) -> Watch:
     """Returns every change from now on, in order, even across restarts of the service.
 
     filter   comma-separated kinds: "resource.state", "group.*"; see kinds()
@@ -253,6 +264,12 @@ def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None
     position a file in which the watch keeps its position, as `clusport watch --position` does. The next run continues
              there, and ignores `since` and `initial`. An event counts as handled when the program asks for the next
              one or calls Watch.save(), so each is delivered at least once
+    once_per_cluster
+             a name: of all watches in the cluster that have it, one gets events, and the others
+             stand by. The cluster keeps the position, so `since` only places a new name. With
+             `initial` each takeover begins with the present instead. See Event.turn
+    limit    with `once_per_cluster`, the seconds that an event or batch may take. A successor waits
+             for that work, but for at most 60 seconds, and `clusport status` reports a longer one
     since    begin with the change after this Position, or after a bare revision, which does not know its history
     initial  begin with the present, as events whose `initial` is true: each object once for a pattern that includes its
              "added" or "state", and the value for any other kind. While that is unknown, as without quorum, nothing
@@ -269,13 +286,18 @@ def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None
     """
     with Cluster(socket, name=cluster) as opened:
         return opened.watch(filter, objects=objects, groups=groups, types=types, since=since, initial=initial,
-                            timeout=timeout, position=position)
+                            timeout=timeout, position=position, once_per_cluster=once_per_cluster,
+                            limit=limit)
 
 
 def watch_async(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
                 since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
                 socket: Optional[str] = None, cluster: Optional[str] = None,
-                position: Optional[FilePath] = None) -> AsyncWatch:
-    """Works like watch(), for `async for`. The call itself blocks until the service has answered."""
+                position: Optional[FilePath] = None, once_per_cluster: Optional[str] = None,
+                limit: float = 60) -> AsyncWatch:
+    """Works like watch(), for `async for`. The call itself blocks until the service has answered.
+    With `once_per_cluster`, so do the two commits of an event or batch, for at most 3 seconds each.
+    """
     return AsyncWatch(watch(filter, objects=objects, groups=groups, types=types, since=since, initial=initial,
-                            timeout=timeout, socket=socket, cluster=cluster, position=position))
+                            timeout=timeout, socket=socket, cluster=cluster, position=position,
+                            once_per_cluster=once_per_cluster, limit=limit))

@@ -71,6 +71,7 @@ class Event:
     cluster: str = ""  #: the name of the cluster
     failure: Optional[Failure] = None  #: for a resource that is Failed now, unless that is unknown
     selection: Literal["", "entered", "left"] = ""  #: a rename or move has taken the object into the selection, or out of it
+    turn: int = 0  #: grows with each takeover of `once_per_cluster`; 0 for "port.stale"
 
     # The fields are properties that read this row: see _define_field().
     __slots__ = "_table", "_row", "__weakref__"

@@ -106,10 +106,14 @@ class Watch(Iterator[Event]):
             self._open(cluster, filter, selection, since, initial)
             self._awaits_snapshot = initial
             self._position = self._read_position()
-            self.save()
+            self._save_handled()
         except BaseException:
             self.close()
             raise
+
+    def _describe_port(self, filter: str) -> tuple[str, dict[str, Any]]:
+        """Returns the port's kinds, and its further options."""
+        return filter, {}
 
     def _open(self, cluster: _cluster.Cluster, filter: str, selection: Any,
               since: Union[Position, int, None], initial: bool) -> None:
@@ -118,12 +122,14 @@ class Watch(Iterator[Event]):
             raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER, f"{revision} is not a revision")
         check_string(filter)
         check_string(history)
+        kinds, further = self._describe_port(filter)
         options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=bool(initial),
-                               history=history.encode(), format=_api.FORMAT_COLUMNS)
-        self._port = create_port(cluster._handle, [(filter.encode(), None, 0, selection)], options, f"cannot watch '{filter}'")
+                               history=history.encode(), format=_api.FORMAT_COLUMNS, **further)
+        self._port = create_port(cluster._handle, [(kinds.encode(), None, 0, selection)], options,
+                                 f"cannot watch '{filter}'")
         _api.log_warning(f"watch '{filter}'")
         self._head = c_uint64()  # 0 once all events that were stored at the beginning are delivered
-        if since is not None:
+        if since is not None or options.reader:
             lib.ClusportGetRevision(cluster._handle, byref(self._head))
         self._patience = monotonic() + _STORED_PATIENCE
         fd = c_int()
@@ -148,14 +154,18 @@ class Watch(Iterator[Event]):
         return self._port_position
 
     def save(self) -> None:
-        """Records in the position file that the last event is handled. Call it before you leave a loop early, or the next
-        run gets that event again. It does nothing after close()."""
+        """Records that the last event is handled, in the position file or for `once_per_cluster`.
+        Call it before you leave a loop early, or the next run gets that event again. It does
+        nothing after close()."""
         with self._files:
             if self._file and self._must_start_over:
                 self._file.clear()
             elif self._file and not self._awaits_snapshot:
                 self._file.save(self.position, only_skips=self._unsaved is None)
             self._unsaved = None
+
+    def _save_handled(self) -> None:
+        self.save()
 
     def close(self) -> None:
         """Ends all loops over the events, also in other threads. It may be called from anywhere, and repeatedly."""
@@ -227,13 +237,13 @@ class Watch(Iterator[Event]):
             if self._closed:
                 self._release()
 
-    def _fetch(self, only_urgent: bool = False) -> bool:
+    def _fetch(self, only_urgent: bool = False, count: int = _FETCH_COUNT) -> bool:
         """Returns whether the port had events. An urgent notice comes ahead of unread events, and
         so of the fetched ones. After an exception such as KeyboardInterrupt, the next call
         continues with the same answer, because the port no longer has its events."""
         answer = self._answer
         if not answer:
-            self._asked = 0 if only_urgent else _FETCH_COUNT
+            self._asked = 0 if only_urgent else count
             code = lib.ClusportGetEvents(self._port, 0, self._asked, byref(answer))
             if check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT):
                 return False
@@ -246,11 +256,20 @@ class Watch(Iterator[Event]):
         if not self._fetched:
             self._first_fetch, self._has_notice = self._last_fetch, False
         self._has_notice |= table.is_notice()
-        add = self._fetched.extend if self._asked else self._fetched.extendleft
-        events, self._answer = table.events(), POINTER(_api.Events)()
-        add(events)
+        events = table.events()
+        self._add_fetched(events, not self._asked)
         lib.LocalFree(answer)
         return True
+
+    def _add_fetched(self, events: list[Event], is_urgent: bool) -> None:
+        """Takes the events, and marks the answer as used up."""
+        add = self._fetched.extendleft if is_urgent else self._fetched.extend
+        self._answer = POINTER(_api.Events)()
+        add(events)
+
+    def _fetch_first(self, is_for_batch: bool) -> bool:
+        """Fetches while nothing is fetched. Returns whether the program can have something."""
+        return self._fetch()
 
     def _take(self, count: int) -> list[Event]:
         """Hands fetched events to the program."""
@@ -301,10 +320,10 @@ class Watch(Iterator[Event]):
         end = None if timeout is None else monotonic() + timeout
         while not self._closed:
             self._check_process()
-            self.save()
+            self._save_handled()
             if self._fetched:
                 self._fetch(only_urgent=True)
-            if self._fetched or self._fetch():
+            if self._fetched or self._fetch_first(taken is None):
                 if taken is not None:
                     taken += self._take(1)
                 if taken == []:  # another thread has taken it quickly
@@ -315,7 +334,7 @@ class Watch(Iterator[Event]):
                 if taken is None:  # the snapshot is empty
                     return
                 self._awaits_snapshot = False
-            self.save()
+            self._save_handled()
             left = _LONGEST_WAIT if end is None else end - monotonic()
             if left <= 0 and not self._is_behind():
                 return
