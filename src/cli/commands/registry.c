@@ -205,8 +205,8 @@ static struct cli_object find_object_of_key(struct cli *cli, const char *path, b
 static bool is_common_property_of(const struct cli_object *o, const char *name)
 {
     json_auto_t *common =
-        ask_properties(o->handle, o->type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS
-                                                       : CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS);
+        ask_formats(o->handle, o->type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS
+                                                    : CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS);
     return find_property_of(common, name);
 }
 

@@ -104,7 +104,7 @@ static void choose_scopes(struct cli *cli, struct setting *s, const char *type, 
     if (s->common || s->unchecked)
         return;
     json_t *own =
-        resource ? ask_properties(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
+        resource ? ask_formats(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS) : NULL;
     json_t *common = unambiguous_common_names(cli, type, own);
     s->given = sort_by_scope(s->given.items, s->given.count, common);
     if (json_object_size(common) == 0)

@@ -59,7 +59,7 @@ void *make_list_of_value(const char *name, DWORD type, const void *data, DWORD s
     return widen_property_list(result, &wire, ret_size);
 }
 
-json_t *ask_properties(void *handle, DWORD code)
+json_t *ask_formats(void *handle, DWORD code)
 {
     DWORD size = 0, error;
     _cleanup_free_ void *answer = ask_object(handle, code, &size, &error);

@@ -17,9 +17,9 @@ json_t *properties_to_json(const void *list, DWORD size);
 void *make_property_list(const struct property_table *table, DWORD *ret_size);
 void *make_list_of_value(const char *name, DWORD type, const void *data, DWORD size,
                          DWORD *ret_size);
-/* Returns the list with which a control code answers. The values for a *_FMTS code are
- * CLUSPROP_FORMAT_* numbers. The object is empty on failure. */
-json_t *ask_properties(void *handle, DWORD code);
+/* Returns the answer to a *_FMTS code, whose values are CLUSPROP_FORMAT_* numbers. The object is
+ * empty on failure. */
+json_t *ask_formats(void *handle, DWORD code);
 /* Returns the value for the NAME of `item`, ignoring case, or NULL. `item` is NAME or
  * NAME=VALUE. */
 const json_t *find_property_of(const json_t *properties, const char *item);

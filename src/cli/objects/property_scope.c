@@ -50,7 +50,7 @@ static int encode_scope(struct cli *cli, const struct cli_object *o, struct prop
 {
     const DWORD code = a->are_common ? CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS
                                      : CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS;
-    a->formats = ask_properties(o ? o->handle : cli->cluster, code_for_object(o, code));
+    a->formats = ask_formats(o ? o->handle : cli->cluster, code_for_object(o, code));
     return property_arguments_encode(cli, a);
 }
 
