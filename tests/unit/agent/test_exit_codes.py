@@ -38,6 +38,17 @@ class ExitCodes(unittest.TestCase):
                 self.assertRegex(reason, r"^exit code 1: a a .*\.\.\..* b refused$")
                 self.assertNotRegex(reason.replace(url, ""), "Tr0|4dor")
 
+    def test_a_shortened_reason_keeps_the_colon_before_the_programs_line(self):
+        for end, words in (("exit 127", "with exit code 127"),
+                           ("kill -SEGV $$", "by signal 11 (Segmentation fault)"),
+                           ("kill -XFSZ $$", "by signal 25 (File size limit exceeded)")):
+            said = self.start("generic-application", "ulimit -c 0", command_line="sleep 60",
+                              check_command=f"echo {'a ' * 70}refused; {end}",
+                              CRM_meta_timeout="3000")[1]
+            reason = said.split("ocf-exit-reason:")[-1]
+            self.assertIn(f"CheckCommand failed {words}: ", reason)
+            self.assertRegex(reason, r"\.\.\..* a refused$")
+
     def test_other_machines_may_have_it(self):
         for code, said, agent, parameters in (
                 (INSTALLED, "no network interface none0", "ip-address", {"ip": "127.1.2.3", "nic": "none0"}),
