@@ -30,13 +30,14 @@ static bool has_masked_string(const struct property *p)
     return false;
 }
 
-/* Returns whether the list repeats all properties of the object. Only that tells a reader's copy
- * from a request to empty a secret. Programs may leave out Pacemaker's settings. */
-static bool is_whole_list(const struct returned_list *l)
+/* Returns whether the list repeats all properties that readers get. Only that tells a reader's copy
+ * from a request to empty a secret. Programs may leave out Pacemaker's settings, and one that was
+ * refused may have left out another secret. */
+static bool is_whole_list(const struct object *o, const struct returned_list *l)
 {
     for (size_t i = 0; i < l->stored.count; i++) {
         const char *name = l->stored.items[i].name;
-        if (!property_find(&l->asked, name) &&
+        if (!property_find(&l->asked, name) && !model_is_withheld(o, name) &&
             strncmp(name, "Pacemaker.", strlen("Pacemaker.")) != 0)
             return false;
     }
@@ -55,7 +56,7 @@ static const char *explain_masked_property(const struct object *o, const struct 
     const bool is_as_shown = is_hidden && property_equal(shown, p);
     /* Readers get a secret property empty, so any stars in it are the user's own. */
     if (model_is_secret(o, p->name) || (is_as_shown && model_is_withheld(o, p->name)))
-        return is_as_shown && is_whole_list(l)
+        return is_as_shown && is_whole_list(o, l)
                    ? "is empty, as readers get it, which would erase a secret; leave it out of the "
                      "list, or set it alone"
                    : NULL;

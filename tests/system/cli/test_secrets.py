@@ -116,6 +116,17 @@ class Embedded(CommandTest, Checks):
         self.do("resource set login password= --unchecked")
         self.assertNotIn("Tr0ub4dor", self.done("resource", "show", name))
 
+    def test_a_readers_list_without_one_secret_cannot_empty_the_others(self) -> None:
+        hidden = {"CommandLine": "sleep 9", "CheckCommand": "true", "Environment": "A=1"}
+        name = self.resource("copied", APPLICATION, *map("=".join, hidden.items()))
+        stored = self.show(name)["properties"]
+        visible = [f"{key}={value}" for key, value in stored.items() if key not in hidden]
+        for key in hidden:
+            self.assertIn(f"{key} is empty, as readers get it",
+                          self.refused(1, "resource", "set", name, *visible, f"{key}="))
+        self.done("resource", "set", name, *visible)
+        self.assertEqual(self.show(name)["properties"], stored)
+
 
 class Pacemaker(PacemakerTest, Checks):
     def setUp(self) -> None:
