@@ -70,11 +70,12 @@ static const struct resource *find_blocker_of_resource(struct progress_search *s
     return NULL;
 }
 
-/* A group waits for those before it only until it begins to start, and only if they are wanted. */
+/* A group waits for those before it only until it begins to start, and only if they are wanted.
+ * On Pacemaker the order is optional: the group starts once they have failed. */
 static const struct resource *find_blocker_of_group(struct progress_search *s,
                                                     const struct group *g)
 {
-    if (model_cluster(s->m)->is_mirror && object_shown_state(&g->o) != GROUP_OFFLINE)
+    if (model_cluster(s->m)->is_mirror)
         return NULL;
     for (size_t i = 0; i < g->resources.count; i++)
         if (((const struct resource *)g->resources.items[i])->may_run)

@@ -156,6 +156,13 @@ class Pacemaker(PacemakerTest):
         self.assertEqual((drain.returncode, errors), (3, ["group 'a' has left 'node1' and runs nowhere", "resource 'on' is Offline: no room",
                                                           "group 'b' has left 'node1' and runs nowhere"]))
 
+    def test_a_failed_earlier_group_ends_no_wait(self):
+        """Pacemaker starts the later group all the same."""
+        self.start(groups=[group("base", "Failed"), group("web", "Offline")],
+                   resources=[resource("db", "base", "Failed"), resource("page", "web", "Offline")])
+        self.done("group", "depend", "web", "base")
+        self.refused(124, "group", "online", "web", "--wait", "--timeout", "2s")
+
     def test_results_of_waits(self):
         self.start(**WEB)
         self.effects["offline"] = lambda _: self.report_web("OfflinePending", "1", detail="it saves its data")
