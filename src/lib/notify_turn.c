@@ -92,8 +92,11 @@ bool notify_turn_admits_locked(struct notify_port *p, struct port_notification *
         turn_note_barred(&t->turn);
     *ret_error = is_lasting_claim_error(t->error) ? t->error : 0;
     *ret_result = PORT_NOTIFICATION;
-    if (reason && port_peek_stale(p->port, reason, ret))
+    if (reason && port_peek_stale(p->port, reason, ret)) {
+        if (is_held) /* a program that does not even take this is stuck */
+            turn_offer_event(&t->turn, true, clock_now_ms(CLOCK_BOOTTIME));
         return false;
+    }
     t->turn.owes_stale = false;
     *ret_result = *ret_error ? PORT_UNAVAILABLE : PORT_EMPTY;
     return is_held;

@@ -9,7 +9,7 @@
 /* A hold is the turn of a port that is connected to this node. The node watches its program: it
  * gives up a silent one, reports a stuck one, and tells the leader of an exit. */
 
-#define HOLDER_SIZE 320 /* enough for the longest name of a node, two numbers and a port's id */
+#define HOLDER_SIZE 384 /* enough for the longest name of a node, two numbers and a port's id */
 
 struct hold_report {
     const char *name, *holder;

@@ -481,6 +481,48 @@ static void test_readers(void **state)
     assert_int_equal(ClusportEndReader(cluster, L"", TRUE), ERROR_INVALID_PARAMETER);
 }
 
+static ULONGLONG take_turn_of_event(HCHANGE port)
+{
+    CLUSPORT_NOTIFICATION *n;
+    assert_ok(ClusportGetNotification(port, INFINITE, &n));
+    assert_string_equal(n->pszKind, "group.added");
+    const ULONGLONG turn = n->ullTurn;
+    ClusportFreeNotification(n);
+    return turn;
+}
+
+static void test_ports_of_a_reader(void **state)
+{
+    const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "group.added"};
+    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .pszReader = "ports"};
+    CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
+    HCHANGE first, second;
+    assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &first));
+    assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &second));
+    assert_int_equal(ClusportClaimReader(cluster, L"ports", 0, &(ULONGLONG){0}),
+                     ERROR_SHARING_VIOLATION);
+    remove_group(make_group(L"for one of them"));
+    const ULONGLONG turn = take_turn_of_event(first);
+    assert_int_equal(ClusportGetPosition(second, &position), ERROR_IO_PENDING);
+    assert_int_equal(ClusportAcknowledge(second), ERROR_SHARING_VIOLATION);
+    assert_true(CloseClusterNotifyPort(first)); /* it acknowledges nothing */
+    assert_true(turn > 0 && take_turn_of_event(second) > turn);
+    assert_ok(ClusportAcknowledge(second));
+    assert_true(CloseClusterNotifyPort(second));
+
+    assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &first));
+    assert_int_equal(ClusportGetNotification(first, 0, &(CLUSPORT_NOTIFICATION *){0}),
+                     WAIT_TIMEOUT);
+    assert_true(CloseClusterNotifyPort(first));
+
+    const HCLUSTER reading = OpenClusterEx(NULL, GENERIC_READ, NULL);
+    assert_int_equal(ClusportCreatePort(reading, &filter, 1, &options, &first),
+                     ERROR_ACCESS_DENIED);
+    assert_true(CloseCluster(reading));
+    options.pszReader = "\xff";
+    assert_int_equal(ClusportCreatePort(cluster, &filter, 1, &options, &first), ERROR_INVALID_NAME);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -498,6 +540,7 @@ int main(void)
         CLUSTER_TEST(test_kinds),
         CLUSTER_TEST(test_descriptor),
         CLUSTER_TEST(test_readers),
+        CLUSTER_TEST(test_ports_of_a_reader),
     };
     return cmocka_run_group_tests(tests, cluster_setup, cluster_teardown);
 }

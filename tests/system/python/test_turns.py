@@ -292,6 +292,8 @@ class SeveralNodes(ClusterTest, Copies):
         successor.hold.close()
         until(lambda: second.set_value("slow"))
         self.await_line(holder, "slow")
+        until(lambda: f"process {holder.pid} " in second.run("status", "--format", "json").stdout,
+              "another node's report of the stuck holder")
         self.network.cut([0, 1, 1])
         self.network.tell()
         began = time.monotonic()
