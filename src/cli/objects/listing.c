@@ -23,7 +23,7 @@ struct list_request {
     struct selection_options selected;
     const char *states[STATE_NUMBERS]; /* the wanted ones, each once */
     size_t state_count;
-    DWORD parts[ARRAY_SIZE(((struct listing *)NULL)->parts) + 2];
+    DWORD parts[ARRAY_SIZE(((struct listing *)NULL)->parts) + 3];
     size_t column_count, part_count;
 };
 
@@ -176,10 +176,15 @@ static void put_listed_row(struct buffer *json, const struct list_request *r, co
         else
             json_put_string(json, row[k]);
     }
-    if (r->part_count > r->column_count) {
+    size_t k = r->column_count;
+    if (k < r->part_count && r->parts[k] == ClusportPartId) {
+        json_key(json, "id");
+        json_put_string(json, row[k++]);
+    }
+    if (k < r->part_count) {
         json_key(json, "common");
         json_begin(json, '{');
-        for (size_t k = r->column_count; k < r->part_count; k++)
+        for (; k < r->part_count; k++)
             put_properties_as_members(json, row[k]);
         json_end(json, '}');
     }
@@ -204,8 +209,13 @@ int list_objects(struct cli *cli, int argc, char **argv, const struct listing *l
         exit_code = cli_open(cli);
     if (exit_code != 0)
         return exit_code;
-    for (; listing->columns[r.column_count].title; r.column_count++)
+    bool has_id = false;
+    for (; listing->columns[r.column_count].title; r.column_count++) {
         r.parts[r.part_count++] = listing->parts[r.column_count];
+        has_id |= listing->parts[r.column_count] == ClusportPartId;
+    }
+    if (cli->json && !has_id)
+        r.parts[r.part_count++] = ClusportPartId;
     if (cli->json && listing->json_has_common) {
         r.parts[r.part_count++] = ClusportPartCommon;
         r.parts[r.part_count++] = ClusportPartReadOnly;

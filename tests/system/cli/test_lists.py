@@ -38,6 +38,9 @@ class Embedded(CommandTest, Lists):
                             "node --state up": ["node1"],
                             "node --state down": []}.items():
             self.assertEqual(self.listed(line), names, line)
+        for kind in "resource", "group", "node":
+            rows = self.json(kind, "list")[f"{kind}s"]
+            self.assertEqual(self.listed(f"{kind} --object {kind}/{rows[-1]['id']}"), [rows[-1]["name"]])
         self.assertIn("no resource matches", outcome("resource", "list", "--group", "goood")[2])
 
     def test_words_that_would_select_nothing_are_refused(self) -> None:
