@@ -196,7 +196,7 @@ class Cluster:
                 return objects[name].wait(state, timeout)
         return self.nodes[name].wait(state, timeout)
 
-    def watch(self, filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
+    def watch(self, filter: str = "*", *, objects: GivenObjects = None, groups: Names = None, types: Names = None,
               since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
               position: Optional[FilePath] = None, once_per_cluster: Optional[str] = None,
               limit: float = 60) -> Watch:
@@ -249,7 +249,7 @@ class Cluster:
             check_code(lib.ClusterRegSetValue(handle, name, kind, data, len(data)), f"cannot set the value '{name}'")
 
 
-def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
+def watch(filter: str = "*", *, objects: GivenObjects = None, groups: Names = None, types: Names = None,
           since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
           socket: Optional[str] = None, cluster: Optional[str] = None,
           position: Optional[FilePath] = None, once_per_cluster: Optional[str] = None,
@@ -258,7 +258,7 @@ def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None
 
     filter   comma-separated kinds: "resource.state", "group.*"; see kinds()
     objects  only the changes of these objects: "node", "resource/web-*", or cluster.groups["web"], which is followed
-             when it is renamed. An empty list stands for all objects
+             when it is renamed. An empty list selects nothing
     groups   only the changes of these groups and their resources: "shop", "shop-*"
     types    only the changes of these resource types and their resources: "IP Address"
     position a file in which the watch keeps its position, as `clusport watch --position` does. The next run continues
@@ -290,7 +290,7 @@ def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None
                             limit=limit)
 
 
-def watch_async(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
+def watch_async(filter: str = "*", *, objects: GivenObjects = None, groups: Names = None, types: Names = None,
                 since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
                 socket: Optional[str] = None, cluster: Optional[str] = None,
                 position: Optional[FilePath] = None, once_per_cluster: Optional[str] = None,
