@@ -35,8 +35,6 @@ static json_t *read_networks(struct cli *cli, const char *name)
             return NULL;
         JSON_FOREACH (row, rows) {
             json_put(row, "kind", json_string(kind->word));
-            if (kind->type != CLUSTER_OBJECT_TYPE_NETWORK)
-                json_object_del(row, "id");
             json_push(all, json_incref(row));
         }
     }
