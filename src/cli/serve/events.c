@@ -95,7 +95,7 @@ static char *read_stream_query(struct MHD_Connection *connection, struct stream_
         return or_exit(strdup(NO_SUCH_KIND));
     request->kinds = **kinds ? *kinds : NULL;
     if (selection_find_bad_object(words))
-        return or_exit(strdup("'object' must be TYPE or TYPE/NAME, such as resource/disk"));
+        return or_exit(strdup(QUERY_BAD_OBJECT));
     request->selection = selection_from_options(words);
     if (since && request->is_initial)
         return or_exit(strdup("'since' and 'initial' cannot be combined"));

@@ -30,6 +30,7 @@ bool query_parse_time(const char *value, time_t now, time_t *ret);
 /* Answers with 400, and frees the message. */
 enum MHD_Result query_refuse(struct MHD_Connection *connection, char *why);
 
+#define QUERY_BAD_OBJECT "'object' must be TYPE or TYPE/NAME, such as resource/disk"
 #define QUERY_TIME_EXAMPLES "a time such as 2026-12-24T18:00:00Z or 2h"
 
 #endif

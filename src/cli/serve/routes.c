@@ -8,6 +8,7 @@
 #include "cli/serve/balancer.h"
 #include "cli/serve/documents.h"
 #include "cli/serve/events.h"
+#include "cli/serve/objects.h"
 #include "cli/serve/passwords.h"
 #include "cli/serve/rebinding.h"
 #include "cli/serve/response.h"
@@ -23,6 +24,7 @@ static const struct route {
     {"/api/v1/status", send_api_status},
     {"/api/v1/check", send_api_check},
     {"/api/v1/incidents", send_api_incidents},
+    {"/api/v1/objects", send_api_objects},
     {"/api/v1/events", send_api_events},
     {"/api/v1/openapi.json", send_api_description},
 };

@@ -136,6 +136,26 @@ class OneMachine(CliTest):
         for zone in "Z", "+01:00", "%2B01:00", "-05:00":
             self.assertEqual(self.api.events(f"since=2020-01-01T00:00:00.000{zone}"), self.history())
 
+    def test_a_list_and_then_its_stream(self):
+        self.do("group create web", "group create none", "group set web Description=shop",
+                f"resource create app --group web {DUMMY} --unchecked fake=1 db_password=hunter2")
+        found = self.api.ask("objects?group=web")
+        group, app = found["objects"]
+        self.assertEqual((found["revision"], found["stale"], group["common"]["Description"]), (self.revision(), False, "shop"))
+        self.assertEqual([app[key] for key in ("object", "name", "state", "group", "parent", "owner")],
+                         ["resource", "app", "Offline", "web", group["id"], "node1"])
+        self.assertEqual((app["properties"]["fake"], app["properties"]["db_password"]), ("1", ""))
+        self.assertEqual(self.show("app")["properties"]["db_password"], "hunter2")  # the server's user may read it
+        everything = self.api.ask("objects")
+        self.assertLessEqual({"cluster", "node", "group", "resource", "resource-type"}, {o["object"] for o in everything["objects"]})
+        self.assertNotIn("hunter2", json.dumps(everything))
+        for query in "group=missing", "object=resource&group=none":
+            self.assertEqual(self.api.ask("objects?" + query), {**found, "objects": []})
+        self.do("resource set app fake=2")
+        self.assertEqual([e["new"] for e in self.api.events(f"group=web&since={found['since']}")], [{"fake": "2"}])
+        for query in "object=thing", "object=registry", "object=quorum", "filter=node.*", "group=%ff", "group=" + "*" * 17000:
+            self.api.ask("objects?" + query, 400)
+
     def test_a_selection_is_entered_and_left(self):
         self.do("group create a", "group create b", f"resource create r --group a {DUMMY}")
         self.assertNotIn("warning", self.api.past(self.api.stream("filter=resource.state&group=a"))[0][2])
