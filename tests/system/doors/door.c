@@ -6,7 +6,8 @@
 #include <clusport.h>
 
 /* Asks the questions of test_doors.py in C:
- *   door look GROUP
+ *   door look [GROUP]
+ *   door follow GROUP REVISION
  *   door online|offline|deleted|STATE group|resource NAME SECONDS */
 
 static int say(DWORD result)
@@ -39,6 +40,27 @@ static int look(HCLUSTER cluster, const char *group)
         printf(" %s=%s", found->ppszParts[2 * i], found->ppszParts[2 * i + 1]);
     LocalFree(found);
     return putchar('\n') < 0;
+}
+
+static int follow(HCLUSTER cluster, const char *group, const char *since)
+{
+    const CLUSPORT_SELECTION selection = {.cbSize = sizeof(selection),
+                                          .ppszGroups = (const char *[]){group, NULL}};
+    const CLUSPORT_FILTER filter = {
+        .cbSize = sizeof(filter), .pszKinds = "resource.*", .pSelection = &selection};
+    const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options),
+                                      .fSince = TRUE,
+                                      .ullSince = strtoull(since, NULL, 10),
+                                      .dwFormat = CLUSPORT_FORMAT_JSON};
+    HCHANGE port;
+    const DWORD error = ClusportCreatePort(cluster, &filter, 1, &options, &port);
+    if (error != ERROR_SUCCESS)
+        return say(error);
+    for (CLUSPORT_NOTIFICATION *n; ClusportGetNotification(port, 0, &n) == ERROR_SUCCESS;) {
+        puts(n->pszFormatted);
+        ClusportFreeNotification(n);
+    }
+    return !CloseClusterNotifyPort(port);
 }
 
 static DWORD request(HCLUSTER cluster, const CLUSPORT_WAIT *w)
@@ -76,7 +98,9 @@ int main(int argc, char **argv)
     HCLUSTER cluster = OpenCluster(NULL);
     if (!cluster)
         return say(GetLastError());
-    const int exit_code = argc == 3 ? look(cluster, argv[2]) : await(cluster, argv);
+    const int exit_code = argc <= 3   ? look(cluster, argv[2])
+                          : argc == 4 ? follow(cluster, argv[2], argv[3])
+                                      : await(cluster, argv);
     CloseCluster(cluster);
     return exit_code;
 }

@@ -7,9 +7,11 @@ import fcntl
 import http.client
 import json
 import os
+import random
 import resource as limits
 import sys
 
+import clusport
 from commands import DUMMY, CliTest
 from files import write_script
 from gateway import Gateway
@@ -23,6 +25,10 @@ NOBODY = 65534
 
 def describe_look(reason, resources):
     return " ".join([reason or "current", *(f"{r['name']}={r['state']}" for r in resources)])
+
+
+def describe_event(event):
+    return " ".join(filter(None, (event.get(key) for key in ("kind", "name", "group", "selection"))))
 
 
 def describe_exit(code, errors):
@@ -48,7 +54,7 @@ class Doors(CliTest):
         output, errors = process.communicate(timeout=LIMIT)
         return json.loads(output) if output else describe_exit(process.returncode, errors)
 
-    def look_by_http(self):
+    def look_by_http(self, route="status"):
         self.gateway = self.gateway or Gateway(self)
         connection = http.client.HTTPConnection("127.0.0.1", self.gateway.port, timeout=LIMIT)
         self.addCleanup(connection.close)
@@ -58,7 +64,7 @@ class Doors(CliTest):
             connection.connect()
         finally:
             os.seteuid(own)
-        connection.request("GET", "/api/v1/status")
+        connection.request("GET", f"/api/v1/{route}")
         answer = connection.getresponse()
         return "denied" if answer.status == 403 else json.load(answer)
 
@@ -72,6 +78,9 @@ class Doors(CliTest):
                 self.assertEqual(status["stale"], "stale_reason" in status)
                 answers[door] = describe_look(status.get("stale_reason"),
                                               [r for r in status["resources"] if r["group"] == name])
+        found = answers["objects"] = self.look_by_http(f"objects?object=resource&group={name}")
+        if found != "denied":
+            answers["objects"] = describe_look(found.get("stale_reason"), found["objects"])
         self.assertEqual(answers, dict.fromkeys(answers, expected))
         listed = self.look_by_command("resource", "list", "--group", name)
         if listed != "denied":
@@ -83,6 +92,17 @@ class Doors(CliTest):
             port = self.spawn("watch", "--filter", "port.*", "--format", "json")
             event = json.loads(port.stdout.readline() or self.fail(port.stderr.read()))
             self.assertEqual(event.get("new") or "current", expected.split()[0])
+
+    def expect_events(self, name, since, *expected):
+        """Expects what a listener for a group's resources gets if it resumes after this revision."""
+        lines = {door[-1]: self.enter(*door, "follow", name, str(since)).communicate(timeout=LIMIT)[0].splitlines()
+                 for door in (C, PYTHON)}
+        self.gateway = self.gateway or Gateway(self)
+        stream = self.gateway.get(f"/api/v1/events?filter=resource.*&group={name}&since={since}&follow=0")[1]
+        lines["HTTP"] = [line[6:] for line in stream.splitlines() if line.startswith('data: {"revision"') and '"kind"' in line]
+        answers = {door: [describe_event(json.loads(line)) for line in each] for door, each in lines.items()}
+        answers["watch"] = list(map(describe_event, self.history("--filter", "resource.*", "--group", name, since=since)))
+        self.assertEqual(answers, dict.fromkeys(answers, list(expected)))
 
     def list_waits(self, goal, kind, name, seconds=LIMIT):
         """`goal` is the request "online" or "offline", a state, or "deleted", which Python lacks."""
@@ -175,6 +195,18 @@ class OneMachine(Doors):
         self.expect_end(deletions, "reached")
         self.expect_end(failures, "gone")
 
+    def test_groups_swap_their_names(self):
+        self.do("group create next", f"resource create green --group next {DUMMY}")
+        since, first = self.revision(), self.look_by_http("objects?object=group/web")["objects"][0]["id"]
+        self.do("resource set app fake=1", "group rename web old", "group rename next web", "group rename old next",
+                "resource set green fake=2", "resource delete app", "group delete next")
+        self.expect_look("web", "current green=Offline")
+        self.expect_events("web", since, "resource.private-property app web", "group.common-property old left",
+                           "group.common-property web entered", "resource.private-property green web")
+        self.expect_events(first, since, "resource.private-property app web", "resource.deleted app next")
+        self.expect_events("*", since, "resource.private-property app web", "resource.private-property green web",
+                           "resource.deleted app next")
+
     def test_a_failing_journal(self):
         self.do("group online web --wait")
         self.await_port(self.spawn("watch"))  # the limit would also hit a user's first port
@@ -203,6 +235,9 @@ class OneMachine(Doors):
 
     def test_an_empty_selection(self):
         self.expect_look("none", "current")
+        self.expect_events("none", 0)
+        for door in C, PYTHON:  # only they can give an empty list
+            self.assertEqual(self.enter(*door, "look").communicate(timeout=LIMIT)[0], "current\n")
         self.expect_wait("Online resource none", "gone")
         self.expect_wait("deleted resource none", "reached")
 
@@ -212,6 +247,71 @@ class OneMachine(Doors):
         self.user = NOBODY
         self.expect_look("web", "denied")
         self.expect_wait("Offline resource app", "denied")
+
+
+class KeptLists(CliTest):
+    """A list that is kept from the events equals a fresh one, wherever in a random history it begins."""
+
+    SELECTIONS = [{}, {"groups": "live"}, {"groups": "l*"}, {"objects": "resource/web-*"},
+                  {"groups": ["next", "old"], "objects": "resource/web-*"}]
+
+    def change_at_random(self, dice, cluster):
+        groups = [name for name in cluster.groups if name != "Cluster Group"]
+        resources = list(cluster.resources)
+        group_names = [name for name in ("live", "late", "next", "old") if name not in groups]
+        names = [name for name in ("web-1", "web-2", "web-3", "db-1", "db-2") if name not in resources]
+        choices = [("group", "create", name) for name in group_names[:2 - len(groups) // 2]]
+        choices += [("group", "delete", home, "--recursive") for home in groups[2:]]
+        for home in groups:
+            choices += [("group", "rename", home, name) for name in group_names]
+            choices += [("resource", "create", name, "--group", home, "--type", "ocf:heartbeat:Dummy", "--unchecked")
+                        for name in names[:1] + names[-1:]]
+        for each in cluster.resources.select():
+            choices += [("resource", "rename", each.name, name) for name in names[:1]]
+            choices += [("resource", "move", each.name, "--group", home) for home in groups[:2] if home != each.group]
+            choices.append(dice.choice([("resource", "delete", each.name), ("resource", "set", each.name, f"fake={dice.random()}")]))
+        self.done(*dice.choice(choices))
+
+    def keep_list(self, cluster, selection, lists, start):
+        """`lists` has the fresh ones by their revisions. The listener reads only what has entered."""
+        kept = dict(lists[start])
+        with cluster.watch("resource.*,group.common-property", since=start, timeout=0, **selection) as watch:
+            events = list(iter(lambda: watch.next(0), None))
+        for before, revision in zip(lists, list(lists)[1:]):
+            fresh = lists[revision]
+            for e in (e for e in events if before < e.revision <= revision):
+                if e.kind == "group.common-property":
+                    old, new = e.old["Name"], e.new["Name"]
+                    kept = {key: (name, new if home == old else home) for key, (name, home) in kept.items()
+                            if home != old or e.selection != "left"}
+                    kept.update({key: row for key, row in fresh.items() if row[1] == new and e.selection == "entered"})
+                elif e.kind == "resource.deleted" or e.selection == "left":
+                    name, home = kept.pop(e.id)
+                    self.assertTrue(e.selection or (e.name, e.group) == (name, home), e)
+                else:
+                    self.assertEqual(e.id in kept, e.kind != "resource.added" and e.selection != "entered", e)
+                    kept[e.id] = e.name, e.group
+            if "objects" in selection:  # it gets no renames of groups, but later events have their names
+                kept = {key: (name, fresh.get(key, (name, home))[1]) for key, (name, home) in kept.items()}
+            if revision > start:
+                self.assertEqual(kept, fresh, f"{selection} from {start} to {revision}")
+
+    def test_random_histories(self):
+        seed = int(os.environ.get("CLUSPORT_SEED", 1))
+        dice = random.Random(seed)
+        self.new_service().start()
+        cluster = self.enterContext(clusport.Cluster())
+        lists = [{} for _ in self.SELECTIONS]
+        for _ in range(int(os.environ.get("CLUSPORT_ROUNDS", 120))):
+            self.change_at_random(dice, cluster)
+            revision = cluster.status().revision
+            for selection, each in zip(self.SELECTIONS, lists):
+                each[revision] = {r.id: (r.name, r.group) for r in cluster.resources.select(**selection)}
+        for selection, each in zip(self.SELECTIONS, lists):
+            self.assertTrue(any(each.values()), selection)
+            for start in list(each)[::10]:
+                with self.subTest(seed=seed):
+                    self.keep_list(cluster, selection, each, start)
 
 
 class Pacemaker(Doors, PacemakerTest):
