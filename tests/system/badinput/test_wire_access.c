@@ -23,7 +23,8 @@ static const char commands[] =
     "AddGroupToGroupSet AddGroupToGroupSetEx RemoveGroupFromGroupSet MoveGroupToGroupSet "
     "AddGroupSetDependency RemoveGroupSetDependency AddGroupToGroupSetDependency "
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
-    "CheckResource SetGroupDependencyExpression SetGroupSetDependencyExpression "
+    "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
+    "SetGroupSetDependencyExpression "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
 static bool is_command(const struct rpc_op *op)

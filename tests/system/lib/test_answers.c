@@ -116,7 +116,7 @@ static void one_machine_answers_what_would_happen(void **state)
     assert_int_equal(ClusportPreviewRequest(cluster, ClusportRequestOffline, NULL, &json),
                      ERROR_INVALID_HANDLE);
     assert_int_equal(ClusportSetMaintenanceMode(cluster, TRUE), ERROR_NOT_SUPPORTED);
-    CLUSPORT_INCIDENT_FILTER filter = {.cbSize = sizeof(filter), .dwFlags = 8};
+    CLUSPORT_INCIDENT_FILTER filter = {.cbSize = sizeof(filter), .dwFlags = 1u << 31};
     assert_int_equal(ClusportGetIncidents(cluster, &filter, &json), ERROR_INVALID_PARAMETER);
     filter = (CLUSPORT_INCIDENT_FILTER){.cbSize = sizeof(filter) - 1};
     assert_int_equal(ClusportGetIncidents(cluster, &filter, &json), ERROR_INVALID_PARAMETER);
