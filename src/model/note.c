@@ -4,8 +4,8 @@
 #include "base/json_text.h"
 #include "model/internal.h"
 
-/* Keeps what the layers above derive from the objects. The model stores and replicates it, and reads
- * little of it. */
+/* Keeps what the layers above derive from the objects. The model stores and replicates it, and
+ * reads little of it. */
 
 const struct map *model_notes(const struct model *m)
 {

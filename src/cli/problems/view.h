@@ -11,9 +11,9 @@
 #include "cli/problems/problems.h"
 #include "cli/text/text.h"
 
-/* The view adds to the rows of the status what the service's JSON says. Its strings are borrowed from the facts; a
- * missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum,
- * except for an incident's cause. */
+/* The view adds to the rows of the status what the service's JSON says. Its strings are borrowed
+ * from the facts; a missing string is "", never NULL. An unrecognized keyword becomes the first
+ * value of its enum, except for an incident's cause. */
 
 #define VECTOR(type)                                                                               \
     struct {                                                                                       \

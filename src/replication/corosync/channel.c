@@ -18,8 +18,8 @@
 #define MAX_MESSAGE (256u << 20)
 
 /* Each part begins with a word of these flags. A member that has missed the first part skips the
- * rest, and all members drop incomplete messages when the members change. A receipt (backlog.h) is an
- * empty part that is neither first nor last, so it changes no message. */
+ * rest, and all members drop incomplete messages when the members change. A receipt (backlog.h) is
+ * an empty part that is neither first nor last, so it changes no message. */
 enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4 };
 
 struct outgoing {
