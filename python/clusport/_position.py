@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Positions, and their files. src/cli/commands/watch_position.c reads and writes the same files."""
+"""Positions, and their files. src/cli/watch/position.c reads and writes the same files."""
 
 import codecs
 import fcntl

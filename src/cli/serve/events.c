@@ -8,7 +8,6 @@
 #include <clusport.h>
 
 #include "base/macro.h"
-#include "cli/commands/watch_stored_events.h"
 #include "cli/events/kind_patterns.h"
 #include "cli/objects/selection_options.h"
 #include "cli/serve/query.h"
@@ -17,6 +16,7 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
+#include "cli/watch/stored_events.h"
 
 #define EVENT_STREAM "text/event-stream"
 #define NO_SUCH_KIND "there is no such kind of event; `clusport watch --kinds` lists them"

@@ -2,7 +2,7 @@
 #include <time.h>
 
 #include "base/macro.h"
-#include "cli/commands/watch_alert.h"
+#include "cli/watch/alert.h"
 #include "support/test.h"
 
 /* These tests check the variables that agents for Pacemaker's alerts get for events on a Pacemaker cluster. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_NODE_DRAIN_H
-#define CLI_COMMANDS_NODE_DRAIN_H
+#ifndef CLI_REQUESTS_DRAIN_H
+#define CLI_REQUESTS_DRAIN_H
 
 #include <clusapi.h>
 

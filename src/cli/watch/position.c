@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_position.h"
+#include "cli/watch/position.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_alert.h"
+#include "cli/watch/alert.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "cli/commands/watch_failure.h"
 #include "cli/text/text.h"
+#include "cli/watch/failure.h"
 
 /* ---- which operation has ended ---- */
 

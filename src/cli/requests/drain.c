@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/node_drain.h"
+#include "cli/requests/drain.h"
 
 #include <stdlib.h>
 #include <string.h>

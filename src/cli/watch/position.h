@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WATCH_POSITION_H
-#define CLI_COMMANDS_WATCH_POSITION_H
+#ifndef CLI_WATCH_POSITION_H
+#define CLI_WATCH_POSITION_H
 
 #include <stdbool.h>
 

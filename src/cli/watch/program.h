@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WATCH_PROGRAM_H
-#define CLI_COMMANDS_WATCH_PROGRAM_H
+#ifndef CLI_WATCH_PROGRAM_H
+#define CLI_WATCH_PROGRAM_H
 
 #include <stdbool.h>
 

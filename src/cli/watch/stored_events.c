@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_stored_events.h"
+#include "cli/watch/stored_events.h"
 
 #include "base/clock.h"
 #include "cli/text/diagnostics.h"

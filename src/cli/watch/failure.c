@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_failure.h"
+#include "cli/watch/failure.h"
 
 #include <stdio.h>
 #include <stdlib.h>

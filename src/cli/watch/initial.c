@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_initial.h"
+#include "cli/watch/initial.h"
 
 #include "base/macro.h"
 #include "cli/text/diagnostics.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_batch.h"
+#include "cli/watch/batch.h"
 
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli/commands/watch_stored_events.h"
 #include "cli/text/text.h"
+#include "cli/watch/stored_events.h"
 
 /* A burst ends at a pause, or when it is too old or too large. A notice of the port ends it too, so
  * that the hook learns of it at once, and finds it in its variables. But nothing ends it within a

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WATCH_FAILURE_H
-#define CLI_COMMANDS_WATCH_FAILURE_H
+#ifndef CLI_WATCH_FAILURE_H
+#define CLI_WATCH_FAILURE_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_output.h"
+#include "cli/watch/output.h"
 
 #include <limits.h>
 #include <stdio.h>

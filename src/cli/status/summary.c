@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/status_summary.h"
+#include "cli/status/summary.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_program.h"
+#include "cli/watch/program.h"
 
 #include <ctype.h>
 #include <spawn.h>

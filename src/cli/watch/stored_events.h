@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WATCH_STORED_EVENTS_H
-#define CLI_COMMANDS_WATCH_STORED_EVENTS_H
+#ifndef CLI_WATCH_STORED_EVENTS_H
+#define CLI_WATCH_STORED_EVENTS_H
 
 #include <time.h>
 

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_WATCH_HOOK_H
-#define CLI_COMMANDS_WATCH_HOOK_H
+#ifndef CLI_WATCH_HOOK_H
+#define CLI_WATCH_HOOK_H
 
 #include <stdbool.h>
 
 #include <clusport.h>
 
 #include "cli/cli.h"
-#include "cli/commands/watch_alert.h"
 #include "cli/requests/deadline.h"
+#include "cli/watch/alert.h"
 
 /* A hook is a program of the user's to which `watch` passes each event instead of printing it. */
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef CLI_COMMANDS_STATUS_SUMMARY_H
-#define CLI_COMMANDS_STATUS_SUMMARY_H
+#ifndef CLI_STATUS_SUMMARY_H
+#define CLI_STATUS_SUMMARY_H
 
 #include "cli/objects/status.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/commands/watch_hook.h"
+#include "cli/watch/hook.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -20,12 +20,12 @@
 
 #include "base/macro.h"
 #include "base/signals.h"
-#include "cli/commands/watch_program.h"
 #include "cli/requests/deadline.h"
 #include "cli/session/outages.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
+#include "cli/watch/program.h"
 
 #define GRACE_MS 5000        /* time between SIGTERM and SIGKILL */
 #define GROUP_POLL_MS 20     /* no descriptor tells the end of a process group */
