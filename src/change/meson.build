@@ -4,3 +4,5 @@ change_lib = static_library('change',
   include_directories: include_dir)
 change_dep = declare_dependency(link_with: change_lib, include_directories: include_dir,
   dependencies: base_dep)
+# It depends on the width of a WCHAR, so each user compiles it.
+translate_source = files('control_translate.c')

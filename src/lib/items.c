@@ -2,8 +2,8 @@
 #include <errno.h>
 
 #include "base/error.h"
+#include "change/control_translate.h"
 #include "lib/api.h"
-#include "lib/control_translate.h"
 #include "windows/wide.h"
 
 /* Enumerations of items. All items come in one answer of the service, so they show the cluster at

@@ -4,8 +4,8 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "change/control_translate.h"
 #include "lib/api.h"
-#include "lib/control_translate.h"
 #include "lib/descriptor_size.h"
 #include "windows/wide.h"
 

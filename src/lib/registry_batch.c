@@ -7,8 +7,8 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "change/control_translate.h"
 #include "lib/api.h"
-#include "lib/control_translate.h"
 #include "windows/wide.h"
 
 /* Batches for the cluster's registry. A program collects commands in a handle, and sends them when

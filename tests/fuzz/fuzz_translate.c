@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "fuzz.h"
 
-#include "lib/control_translate.h"
+#include "change/control_translate.h"
 
 /* The first byte chooses the shape, and a buffer from the service follows. After its translation to WCHARs it survives a round
  * trip over the wire. In the other direction the input is a program's buffer, which may be invalid. */

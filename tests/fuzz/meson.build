@@ -26,7 +26,7 @@ fuzz_targets = {
   'addresses': [base_dep, files('../../src/lib/addresses.c')],
   'remote': [remote_dep, []],
   # With 16 bits a WCHAR is the wire's, and nothing is translated.
-  'translate': [base_dep, files('../../src/lib/control_translate.c', '../../src/windows/wide.c')],
+  'translate': [base_dep, files('../../src/change/control_translate.c', '../../src/windows/wide.c')],
   'cib': [cib_state_dep, []],
   'resutils': [[resutils_w16_dep, clusapi_w16_dep, base_dep], []],
   'descriptor': [base_dep, files('../../src/service/security_descriptor.c', '../../src/lib/descriptor_size.c')],

@@ -3,12 +3,12 @@
 
 #include <strings.h>
 
+#include "change/control_translate.h"
 #include "change/object_table.h"
 #include "cli/objects/control.h"
 #include "cli/objects/reading.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
-#include "lib/control_translate.h"
 
 /* The codec knows only the wire's texts, and the API has wider ones. */
 

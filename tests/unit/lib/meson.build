@@ -1,6 +1,6 @@
 # Each test compiles the files of src/ that it checks, and replaces the rest of the library.
 windows_basics = ['windows/error', 'windows/memory', 'windows/wide']
-translation = {'sources': ['test_translate.c'], 'product': ['lib/control_translate', 'windows/wide']}
+translation = {'sources': ['test_translate.c'], 'product': ['change/control_translate', 'windows/wide']}
 
 foreach name, t : {
   'lib-addresses': {'product': windows_basics + ['lib/addresses', 'lib/remote_cluster'], 'needs': [rpc_dep, frozen_clock_dep],

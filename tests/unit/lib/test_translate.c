@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text.h"
+#include "change/control_translate.h"
 #include "change/property_list.h"
 #include "clusapi.h"
-#include "lib/control_translate.h"
 #include "support/test.h"
 
 /* U+1F600 is two units on the wire and one or two WCHARs. */

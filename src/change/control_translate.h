@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef LIB_CONTROL_TRANSLATE_H
-#define LIB_CONTROL_TRANSLATE_H
+#ifndef CHANGE_CONTROL_TRANSLATE_H
+#define CHANGE_CONTROL_TRANSLATE_H
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "lib/control_translate.h"
+#include "change/control_translate.h"
 
 #include <errno.h>
 #include <stdbool.h>
@@ -8,7 +8,6 @@
 #include "base/text.h"
 #include "change/plain_value.h"
 #include "clusapi.h"
-#include "windows/wide.h"
 
 /* ---- shape of a buffer ---- */
 
