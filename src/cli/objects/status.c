@@ -63,6 +63,7 @@ void status_free(struct cluster_status *s)
     free(s->groups.items);
     free(s->resources.items);
     json_decref(s->journals);
+    json_decref(s->readers);
     json_decref(s->silence);
     json_decref(s->forecast);
     json_decref(s->node_properties);

@@ -61,6 +61,7 @@ struct cluster_status {
     enum certainty has_quorum, is_in_maintenance;
     const char *watch_resources;
     json_t *journals;        /* result of fetch_journal_status(); JSON null with --from */
+    json_t *readers;         /* the named readers, or NULL if there are none */
     json_t *silence;         /* or NULL */
     json_t *forecast;        /* result of fetch_brief_forecast(), or NULL */
     bool has_forecast;       /* there is one, and it is not that of a single machine */

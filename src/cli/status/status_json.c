@@ -109,7 +109,7 @@ static void put_service_fields(struct buffer *b, const struct cluster_status *s)
 {
     const json_t *supervised = json_object_get(s->journals, "supervised");
     put_status_value(b, "journals", s->journals);
-    put_status_value(b, "readers", json_object_get(s->journals, "readers"));
+    put_status_value(b, "readers", s->readers);
     put_status_value(b, "timing", json_object_get(s->journals, "timing"));
     put_status_value(b, "corosync_wait", json_object_get(s->journals, "corosync_wait"));
     put_status_value(b, "supervised", json_is_false(supervised) ? supervised : NULL);
