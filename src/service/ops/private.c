@@ -89,14 +89,6 @@ PRIVATE_OPERATION(FindRestore)
     return REQUEST_PENDING;
 }
 
-PRIVATE_OPERATION(ExplainAccess)
-{
-    char reason[RPC_REFUSAL_SIZE] = "";
-    if (r->client->access != ACCESS_ALL)
-        access_explain(&r->service->access, rpc_call_principal(r->call), ACCESS_ALL, reason);
-    return request_set_text(r, reason, &a->reason);
-}
-
 /* ---- the ports of all programs ---- */
 
 PRIVATE_OPERATION(OpenPortTable)

@@ -6,30 +6,6 @@
 #include "incident/incident.h"
 #include "service/request.h"
 
-static uint32_t put_snapshot(const struct request *r, bool has_registry, int64_t *ret_revision,
-                             struct rpc_bytes *ret)
-{
-    const struct model *m = request_model(r);
-    _cleanup_(buffer_fini) struct buffer objects = {0};
-    size_t count;
-    const int error = has_registry ? model_snapshot(m, &objects, &count)
-                                   : model_snapshot_objects(m, &objects, &count);
-    if (error < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    *ret_revision = (int64_t)model_revision(m);
-    return request_set_bytes(r, objects.data, objects.size, ret);
-}
-
-PRIVATE_OPERATION(Snapshot)
-{
-    return put_snapshot(r, true, &a->revision, &a->objects);
-}
-
-PRIVATE_OPERATION(SnapshotOfObjects)
-{
-    return put_snapshot(r, false, &a->revision, &a->objects);
-}
-
 PRIVATE_OPERATION(SnapshotForFilters)
 {
     _cleanup_(snapshot_filters_fini) struct snapshot_filters filters = {0};

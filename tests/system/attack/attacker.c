@@ -12,6 +12,7 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "change/object_table.h"
+#include "change/snapshot_filter.h"
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
 #include "support/connect.h"
@@ -69,12 +70,19 @@ static void search_feed(struct session *s, const char *text)
 static void search_journal(struct session *s, const char *text)
 {
     struct private_ReadJournal a = {.from = 1, .max_bytes = 4 << 20};
-    struct private_Snapshot snapshot = {0};
+    _cleanup_(buffer_fini) struct buffer filters = {0};
+    struct snapshot_filter all = {0};
+    for (enum change_kind kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
+        kind_set_add(&all.kinds, kind);
+    snapshot_filter_encode(&all, &filters);
+    struct private_SnapshotForFilters snapshot = {
+        .filters = {.data = filters.data, .size = (uint32_t)filters.size}};
     CALL(s, private, ReadJournal, &a);
     require("ReadJournal", a.result);
     search("the journal", a.changes.data, a.changes.size, text);
-    CALL(s, private, Snapshot, &snapshot);
-    search("the snapshot", snapshot.objects.data, snapshot.objects.size, text);
+    CALL(s, private, SnapshotForFilters, &snapshot);
+    require("SnapshotForFilters", snapshot.result);
+    search("the snapshot", snapshot.records.data, snapshot.records.size, text);
 }
 
 /* Searches all parts of the objects, or of a key's entries. Bytes are hexadecimal there. */

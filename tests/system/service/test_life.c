@@ -397,14 +397,12 @@ static void try_all(struct client *client, struct trial *t)
         return;
     struct cmrp_GetClusterName read = {0};
     struct cmrp_CreateGroup create = {.name = "stolen"};
-    struct private_ExplainAccess explain = {0};
     CALL(&own, GetClusterName, &read);
     t->read = read.result;
     CALL(&own, CreateGroup, &create);
     t->change = create.status;
+    snprintf(t->refusal, sizeof(t->refusal), "%s", own.arena.reason ? own.arena.reason : "");
     try_accesses(&own, t);
-    CALL_PRIVATE(&own, ExplainAccess, &explain);
-    snprintf(t->refusal, sizeof(t->refusal), "%s", explain.reason);
 }
 
 static struct trial as_user(uid_t uid, gid_t gid, size_t group_count, const gid_t groups[],

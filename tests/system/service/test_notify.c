@@ -429,7 +429,7 @@ static void feed_journal_and_snapshot_agree(void **state)
     assert_int_equal(feed_open(fd, -1, &feed), 0);
     close(fd);
     assert_int_equal(feed_head_revision(feed), open.head_revision);
-    assert_int_equal(PRIVATE_REPLY_OF(client, Snapshot).revision, open.head_revision);
+    assert_int_equal(PRIVATE_REPLY_OF(client, SnapshotForFilters).revision, open.head_revision);
     struct private_ReadJournal read = {.from = open.head_revision, .max_bytes = 1};
     CALL_PRIVATE(client, ReadJournal, &read);
     assert_int_equal(read.result, 0);

@@ -232,9 +232,12 @@ static void one_user_has_ten_thousand_connections(void **state)
 
 static void assert_explanation(struct peer *p, const char *expected)
 {
-    struct private_ExplainAccess a = {0};
-    peer_call(p, &rpc_private, &private_op_ExplainAccess, &a);
-    assert_non_null(strstr(a.reason, expected));
+    peer_begin(p, &rpc_private, &private_op_CreateGroupSet,
+               &(struct private_CreateGroupSet){.name = "set"});
+    struct answer a = peer_hear(p);
+    const char *reason = ndr_read_reason(a.stub.data, a.stub.size, &p->arena);
+    assert_non_null(strstr(reason ? reason : "", expected));
+    buffer_fini(&a.stub);
 }
 
 static void refusals_name_the_level_or_the_group(void **state)
