@@ -244,7 +244,8 @@ static void test_own_options(void **state)
     for (DWORD size = 0; size < sizeof(old); size++) {
         CLUSPORT_OPTIONS o = {.cbSize = size};
         const bool is_released = size == offsetof(CLUSPORT_OPTIONS, pszHistory) ||
-                                 size == offsetof(CLUSPORT_OPTIONS, dwFormat);
+                                 size == offsetof(CLUSPORT_OPTIONS, dwFormat) ||
+                                 size == offsetof(CLUSPORT_OPTIONS, pszReader);
         assert_int_equal(own(NULL, &o), is_released ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
     }
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info) - 1};

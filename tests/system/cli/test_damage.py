@@ -23,7 +23,8 @@ class Damage(CliTest):
         self.service.start()
         self.journal = self.service.journal
         self.done("group", "create", "g")
-        self.done("resource", "create", "app", "--group", "g", "--type", "Generic Application", "CommandLine=sleep 4711")
+        self.done("resource", "create", "app", "--group", "g", "--type", "Generic Application", "CommandLine=sleep 4711",
+                  "Description=runs sleep 4711")  # Changes have no command line.
         self.done("resource", "create", "user", "--group", "g", "--type", "Generic Application", "CommandLine=sleep 4713")
         self.done("resource", "depend", "user", "app")
         for i in range(5):
