@@ -105,12 +105,14 @@ struct turn_answer notify_claim_ask(struct notify_claim *c, const struct turn_qu
     return answer;
 }
 
-void notify_claim_release(struct notify_claim *c, bool may_have_reader)
+bool notify_claim_release(struct notify_claim *c, bool may_have_reader)
 {
     struct private_HoldReader a = {.name = c->name, .port = c->port, .flags = HOLD_RELEASES};
-    if (may_have_reader &&
-        call_for_claim(c, &private_op_HoldReader, &a) == ERR_RPC_S_PROCNUM_OUT_OF_RANGE &&
-        c->is_listed)
+    const uint32_t error = may_have_reader ? call_for_claim(c, &private_op_HoldReader, &a) : 0;
+    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE && c->is_listed)
         call_for_claim(c, &private_op_EndReader, &(struct private_EndReader){.name = c->name});
     unlist_old_claim(c);
+    return error != ERR_RPC_S_SERVER_UNAVAILABLE && error != ERR_RPC_S_CALL_FAILED &&
+           error != ERR_TIMEOUT && error != ERR_CLUSTER_NODE_NOT_READY && error != ERR_DISK_FULL &&
+           error != ERR_IO_DEVICE;
 }

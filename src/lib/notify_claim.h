@@ -20,7 +20,8 @@ struct notify_claim {
 /* Makes one attempt. A new reader begins after `since`. A failure sets the thread's reason. */
 struct turn_answer notify_claim_ask(struct notify_claim *c, const struct turn_question *q,
                                     uint64_t since);
-/* Tells the cluster that the port's work has ended. It must follow the last question. */
-void notify_claim_release(struct notify_claim *c, bool may_have_reader);
+/* Tells the cluster that the port's work has ended. It must follow the last question. Returns
+ * false if the cluster could not store that, but may later. */
+bool notify_claim_release(struct notify_claim *c, bool may_have_reader);
 
 #endif

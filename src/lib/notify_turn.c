@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "lib/notify_turn.h"
 
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -33,6 +34,7 @@ struct notify_turn {
     pthread_cond_t changed; /* a question is due, an answer has come, or the thread ends */
     pthread_t thread;
     bool has_thread, has_ended;
+    bool outlasts_close; /* the thread repeats a release that has failed */
     uint64_t asked_count, answered_count;
     uint32_t error; /* of the last answer */
     char reason[512];
@@ -213,6 +215,20 @@ static void ask_for_turn_locked(struct notify_port *p, int64_t now_ms)
         notify_port_changed_locked(p);
 }
 
+/* The program may live on, and then nothing else ends its claim. Even its own next port would wait
+ * for this one. */
+static void repeat_release(struct notify_port *p)
+{
+    struct notify_turn *t = p->turn;
+    pthread_mutex_lock(&p->lock);
+    t->outlasts_close = true;
+    pthread_cond_broadcast(&t->changed);
+    pthread_mutex_unlock(&p->lock);
+    do
+        poll(NULL, 0, TURN_RENEW_MS);
+    while (!notify_claim_release(&t->claim, true));
+}
+
 static void *notify_turn_thread_main(void *argument)
 {
     struct notify_port *p = argument;
@@ -229,10 +245,12 @@ static void *notify_turn_thread_main(void *argument)
     const struct turn_question last = turn_ask(&t->turn, clock_now_ms(CLOCK_BOOTTIME));
     const bool may_have_reader = !t->turn.stands_by && !is_lasting_claim_error(t->error);
     const bool saves = last.saves && session_generation(t->claim.session) == t->turn.connection;
+    const bool has_had_turn = t->turn.highest != 0; /* others could pile up during an outage */
     pthread_mutex_unlock(&p->lock);
     if (saves) /* an acknowledgement has not waited for this */
         notify_claim_ask(&t->claim, &last, 0);
-    notify_claim_release(&t->claim, may_have_reader);
+    if (!notify_claim_release(&t->claim, may_have_reader) && has_had_turn)
+        repeat_release(p);
     notify_session_unref(t->session);
 
     pthread_mutex_lock(&p->lock);
@@ -326,7 +344,8 @@ void notify_turn_close(struct notify_port *p)
         return;
     pthread_mutex_lock(&p->lock);
     pthread_cond_broadcast(&t->changed);
-    while (!t->has_ended && pthread_cond_timedwait(&t->changed, &p->lock, &deadline) == 0)
+    while (!t->has_ended && !t->outlasts_close &&
+           pthread_cond_timedwait(&t->changed, &p->lock, &deadline) == 0)
         ;
     const bool has_ended = t->has_ended;
     pthread_mutex_unlock(&p->lock);

@@ -42,6 +42,12 @@ class FullDisk(CliTest):
         watch = self.spawn("watch", "--once-per-cluster", "pager", "--filter", "resource.state",
                            "--exec", "echo $CLUSPORT_NEW")
         self.await_port(watch)
+        hold = write(f"{service.folder}/hold")
+        retrying = self.spawn("watch", "--once-per-cluster", "retrying", "--since", "0", "--group",
+                              "g", "--filter", "group.added", "--exec", f"""
+            [ -e {hold} ] || exec echo done
+            echo begin; while [ -e {hold} ]; do sleep 0.1; done; exit 75""")
+        self.assertEqual(retrying.stdout.readline(), "begin\n")
         filler = f"/proc/{service.process.pid}/root{service.state}/filler"
         with open(filler, "wb", buffering=0) as file, contextlib.suppress(OSError):
             while True:
@@ -50,12 +56,15 @@ class FullDisk(CliTest):
         until(lambda: run("registry", "set", "key", str(next(names)), 100000 * "x").returncode)
         late = outcome("watch", "--once-per-cluster", "late", "--timeout", "0", "--exec", "true")
         self.assertEqual((late[0], "yet, and waits" in late[2]), (124, True), late)
+        os.unlink(hold)  # the cluster cannot store the end of this turn yet
+        self.assertIn("retrying", retrying.stderr.readline())
         os.kill(int(read(pid_file)), signal.SIGKILL)
         self.assertEqual(watch.stdout.readline(), "Failed\n")
         until(lambda: watch.stdout.readline() == "Online\n")
         os.unlink(filler)
         until(lambda: run("group", "offline", "g", "--wait").returncode == 0)
         self.assertEqual(watch.stdout.readline(), "OfflinePending\n")
+        self.assertEqual(retrying.stdout.readline(), "done\n")
 
 
 class Hooks(CommandTest):
