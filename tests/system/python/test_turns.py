@@ -7,6 +7,7 @@ import json
 import logging
 import os
 import signal
+import subprocess
 import sys
 import time
 
@@ -238,6 +239,21 @@ class Hooks(OneMachine):
         until(lambda: "end g2" in read(self.log))
         self.assertEqual(read(self.log).splitlines(), ["begin g1", "end g1", "begin g2", "end g2"])
         self.assertEqual(self.reader()["turn"], turn)
+
+    def test_a_retry_outlasts_the_service(self):
+        hold = write(f"{self.service.folder}/hold")
+        self.add("g1")
+        watch = self.spawn(*self.once("--since", "0", "--exec", f"""[ -e {hold} ] || exec echo done
+            echo begin; while [ -e {hold} ]; do sleep 0.1; done; exit 75"""))
+        self.assertEqual(watch.stdout.readline(), "begin\n")
+        self.service.stop()
+        os.unlink(hold)
+        until(lambda: "retrying" in watch.stderr.readline())
+        with self.assertRaises(subprocess.TimeoutExpired):  # a call gives up after 5 seconds
+            watch.wait(8)
+        self.service.start()
+        until(lambda: self.reader()["wait_ms"] == 0, "the end of the closed port's reservation", 40)
+        self.assertEqual(watch.stdout.readline(), "done\n")
 
     def test_a_snapshot_with_hopeless_events_ends(self):
         self.add("g1", "g2", "g3")
