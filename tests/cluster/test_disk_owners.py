@@ -191,6 +191,57 @@ class Owners(SharedDisks):
                       "--accept-data-loss")
         self.assertEqual(self.hosts("/run/dd"), ["node1"])
 
+    def online_disk(self, name):
+        """Returns the device of a disk that is online on node1, in the group "g" + name."""
+        device = self.share_disk(name)
+        self.own_group(f"g{name}", name, "Physical Disk", f"Device={device}",
+                       f"Directory=/run/{name}")
+        self.clusport("node1", "group", "online", f"g{name}", "--node", "node1", "--wait")
+        self.addCleanup(self.attempt, "node1", "node", "resume", "node1")
+        self.settle()
+        return device
+
+    def test_writer_beside_the_mount(self):
+        self.hold("node1", self.online_disk("busy"), "os.O_RDWR")
+        pid = self.inside("node1", "cat", "/run/holder")
+        self.since = self.revision()
+        for line in ("node drain node1", "group move gbusy --node node2", "resource restart busy"):
+            for options in [], ["--dry-run"]:
+                self.assertIn(f"({pid}) has the device open for writing on node1",
+                              self.refused("node2", *line.split(), *options))
+        self.clusport("node2", "group", "move", "gbusy", "--node", "node1", "--wait")
+        self.settle()
+        self.assertEqual(self.states("node2", "resource/busy"), [])
+        self.clusport("node2", "node", "drain", "node1", "--wait", "--accept-data-loss")
+        self.assertEqual(self.hosts("/run/busy"), ["node2"])
+
+    def test_drain_ends_the_writers_of_the_group(self):
+        """One is a member, and the other works on the disk."""
+        device = self.online_disk("raw")
+        self.clusport("node1", "resource", "create", "member", "--group", "graw",
+                      "--type", "Generic Application", "CommandLine=/bin/sh -c "
+                      f"'exec 7<>{device}; touch /run/opened; exec sleep infinity'")
+        self.clusport("node1", "resource", "depend", "member", "raw")
+        self.clusport("node1", "group", "online", "graw", "--wait")
+        self.inside("node1", "sh", "-c", f"exec 7<>{device}; cd /run/raw; "
+                    "sleep infinity >/dev/null 2>&1 &")
+        until(lambda: "opened" in self.inside("node1", "ls", "/run"), "the open")
+        self.clusport("node2", "node", "drain", "node1", "--wait")
+        self.assertEqual(self.hosts("/run/raw"), ["node2"])
+
+    def test_holder_on_the_standby_is_no_mount(self):
+        device = self.online_disk("far")
+        for flags, words in (("os.O_RDWR", "has the device open for writing"),
+                             ("os.O_RDWR | os.O_EXCL", "holds the device exclusively")):
+            release = self.hold("node2", device, flags)
+            result = self.attempt("node1", "check", "--format", "json")
+            self.assertEqual("mounted-twice" in result.stdout, "O_EXCL" in flags)
+            self.assertIn(f"{words} on node2; a write", result.stdout)
+            self.assertNotIn("MOUNTED TWICE", result.stdout)
+            self.assertIn(f"{words} on node2", self.refused("node1", "node", "drain", "node1"))
+            release()
+        self.assertEqual(self.hosts("/run/far"), ["node1"])
+
     def test_name_is_not_the_id_in_pacemaker(self):
         """Another resource has taken over the disk's former name."""
         device = self.share_disk("first")
@@ -200,7 +251,10 @@ class Owners(SharedDisks):
         self.own_group("heir", "first", "ocf:pacemaker:Dummy")
         self.clusport("node1", "group", "online", "named", "--node", "node1", "--wait")
         self.hold("node1", device, "os.O_WRONLY")
-        self.attempt("node1", "group", "move", "named", "--node", "node2", "--wait")
+        self.addCleanup(self.inside, "node1", "crm_standby", "--node", "node1", "--delete")
+        self.inside("node1", "crm_standby", "--node", "node1", "--update", "on")
+        until(lambda: "has the device open" in self.attempt("node2", "status").stdout,
+              "the failed start")
         self.settle()
         self.assertEqual(self.hosts("/run/first"), [])
         self.assertIn("has the device open for writing on node1",

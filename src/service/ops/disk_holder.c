@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "base/json_text.h"
 #include "base/text.h"
 #include "service/node/node_work.h"
+#include "service/ops/disk_mounts.h"
 
 /* Passes the question of a starting Physical Disk to the node on which it was last online. Other
  * nodes are not asked, so that a bystander holds up no failover. */
@@ -27,19 +27,6 @@ static void on_holder_found(struct replication_call *call, uint32_t code, const 
                  (const char *)answer, c->node_name);
     text_make_utf8(text);
     request_reply(c->request, code ? code : request_set_text(c->request, text, &a->holder));
-}
-
-/* An agent knows only Pacemaker's id, which differs from a name that has a space or has changed. */
-static const struct resource *find_resource_of_agent(const struct model *m, const char *instance)
-{
-    const struct map *all = model_objects(m, OBJECT_RESOURCE);
-    for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
-        const struct resource *r = e->value;
-        const struct property *id = property_find(&r->o.private_, "Pacemaker.id");
-        if (strcmp(id && id->format == PROPERTY_SZ ? id->data : r->o.name, instance) == 0)
-            return r;
-    }
-    return NULL;
 }
 
 static const struct node *find_last_mounting_node(const struct model *m, const struct resource *r)

@@ -99,6 +99,8 @@ void survey_ask_for_disks(struct survey *s);
 void survey_report_disks(struct survey *s);
 /* Notes units that hide a crash, and units that start without the cluster. */
 void survey_ask_for_units(struct survey *s);
+/* Returns the malloc'ed name of the resource's unit, or NULL. */
+char *survey_find_unit(struct survey *s, const struct resource *r);
 /* Notes our resources that have less time than their agents advertise. */
 void survey_ask_for_timeouts(struct survey *s);
 

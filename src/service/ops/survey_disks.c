@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/device_claim.h"
 #include "base/text.h"
 #include "model/disk.h"
 #include "service/ops/disk_mounts.h"
@@ -60,13 +61,23 @@ static void survey_report_owners(struct survey *s, const struct disk_claims *all
     }
 }
 
-/* Returns a mount by hand on another node that clashes with this mount, or NULL. */
-static const struct node_mount *find_second_mount(const struct node_mounts *mounts,
-                                                  const struct disk_claim *c,
-                                                  const struct node_mount *first)
+/* The ways to use a device, with the worst first. A shared holder may never write. */
+enum device_use { USE_MOUNT, USE_EXCLUSIVE_HOLD, USE_SHARED_HOLD };
+
+static enum device_use use_of_device(const struct node_mount *m)
+{
+    return !m->holder ? USE_MOUNT : m->is_shared_hold ? USE_SHARED_HOLD : USE_EXCLUSIVE_HOLD;
+}
+
+/* Returns a use by hand on another node that clashes with this one, or NULL. The lesser of the two
+ * is `use`. */
+static const struct node_mount *find_second_use(const struct node_mounts *mounts,
+                                                const struct disk_claim *c,
+                                                const struct node_mount *first, enum device_use use)
 {
     NODE_MOUNT_FOREACH (m, mounts) {
-        if (!m->is_by_hand || m->node == first->node)
+        if (!m->is_by_hand || m->node == first->node ||
+            MAX(use_of_device(m), use_of_device(first)) != use)
             continue;
         if (m->is_shareable && first->is_shareable)
             continue;
@@ -76,22 +87,33 @@ static const struct node_mount *find_second_mount(const struct node_mounts *moun
     return NULL;
 }
 
+static char *explain_second_use(const char *name, const struct node_mount *a,
+                                const struct node_mount *b)
+{
+    if (!a->holder && !b->holder)
+        return text_format("the file system of %s is MOUNTED TWICE, on %s %s and on %s %s, which "
+                           "corrupts it; take %s offline, unmount it everywhere, and run fsck",
+                           name, a->node->o.name, a->place, b->node->o.name, b->place, name);
+    const struct node_mount *held = b->holder ? b : a, *other = b->holder ? a : b;
+    return text_format("the disk of %s is in use on %s %s, and %s %s on %s; a write by that "
+                       "process would corrupt it",
+                       name, other->node->o.name, other->place, held->holder,
+                       device_describe_hold(!held->is_shared_hold), held->node->o.name);
+}
+
 /* Returns whether it has warned. */
-static bool survey_report_second_mount(struct survey *s, const struct disk_claim *c,
-                                       const struct node_mounts *mounts)
+static bool survey_report_second_use(struct survey *s, const struct disk_claim *c,
+                                     const struct node_mounts *mounts, enum device_use use)
 {
     const char *name = c->resource->o.name;
     NODE_MOUNT_FOREACH (m, mounts) {
         const struct node_mount *second =
-            node_mount_is_of_claim(m, c) ? find_second_mount(mounts, c, m) : NULL;
+            node_mount_is_of_claim(m, c) ? find_second_use(mounts, c, m, use) : NULL;
         if (!second)
             continue;
-        _cleanup_free_ char *text =
-            text_format("the file system of %s is MOUNTED TWICE, on %s %s and on %s %s, which "
-                        "corrupts it; take %s offline, unmount it everywhere, and run fsck",
-                        name, m->node->o.name, m->place, second->node->o.name, second->place, name);
-        survey_warn(
-            s, (struct service_condition){.kind = "mounted-twice", .subject = name, .text = text});
+        _cleanup_free_ char *text = explain_second_use(name, m, second);
+        const char *kind = use == USE_SHARED_HOLD ? "disk-owners" : "mounted-twice";
+        survey_warn(s, (struct service_condition){.kind = kind, .subject = name, .text = text});
         return true;
     }
     return false;
@@ -173,11 +195,12 @@ void survey_report_disks(struct survey *s)
     }
     if (s->disks)
         survey_report_owners(s, &all, true, &reported);
-    DISK_CLAIM_FOREACH (c, &all) {
-        if (c->is_shareable || list_contains(&reported, c->resource))
-            continue;
-        if (survey_report_second_mount(s, c, &mounts))
-            survey_note_result(s, list_append_once(&reported, (void *)c->resource));
+    for (enum device_use use = USE_MOUNT; use <= USE_SHARED_HOLD; use++) {
+        DISK_CLAIM_FOREACH (c, &all) {
+            if (!c->is_shareable && !list_contains(&reported, c->resource) &&
+                survey_report_second_use(s, c, &mounts, use))
+                survey_note_result(s, list_append_once(&reported, (void *)c->resource));
+        }
     }
     if (s->disks)
         survey_report_owners(s, &all, false, &reported);
