@@ -60,8 +60,8 @@ static const char *explain_masked_property(const struct object *o, const struct 
                    ? "is empty, as readers get it, which would erase a secret; leave it out of the "
                      "list, or set it alone"
                    : NULL;
-    /* A short password has fewer stars than a mask. */
-    if (is_as_shown || (is_hidden && has_masked_string(p)))
+    /* A short password has fewer stars than a mask. A withheld property is hidden without one. */
+    if (is_as_shown || (is_hidden && !model_is_withheld(o, p->name) && has_masked_string(p)))
         return "has stars in place of its password, as readers get it; give the real password, or "
                "leave the property out";
     /* Stars do no harm in a description, nor where they are stored already. */

@@ -103,6 +103,12 @@ class Embedded(CommandTest, Checks):
             self.done("resource", "set", name, f"fake={value}")
             self.assertIn(value, self.show(name)["properties"].values())
 
+    def test_stars_in_a_command_need_quotes(self) -> None:
+        name = self.resource("starred", APPLICATION, "CommandLine=true")
+        self.assertIn("put stars that you mean in quotes",
+                      self.refused(1, "resource", "set", name, "CommandLine=true --password=***"))
+        self.done("resource", "set", name, "CommandLine=true --password='***'")
+
     def test_stars_in_a_secret_property_are_the_users_own(self) -> None:
         name = self.resource("masker", APPLICATION, "CommandLine=true", "Environment=A=1")
         for value in "MASK_TOKEN=***", "MASK_TOKEN=*** B=2":
