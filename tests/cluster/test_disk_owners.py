@@ -613,6 +613,19 @@ class Owners(SharedDisks):
 
 
 class NodeDown(SharedDisks):
+    def test_drain_beside_a_silent_node(self):
+        self.own_group("gcalm", "calm", "Physical Disk", f"Device={self.share_disk('calm')}",
+                       "Directory=/run/calm")
+        self.clusport("node1", "resource", "owners", "calm", "node1", "node2")
+        self.clusport("node1", "group", "online", "gcalm", "--node", "node1", "--wait")
+        self.addCleanup(self.attempt, "node1", "node", "resume", "node1")
+        service = self.inside("node3", "pgrep", "-x", "clusportd").strip()
+        self.inside("node3", "kill", "-STOP", service)
+        # The adapter kills a service that hangs for long.
+        self.addCleanup(self.inside, "node3", "kill", "-CONT", service, check=False)
+        self.clusport("node1", "node", "drain", "node1", "--wait")
+        self.assertEqual(self.hosts("/run/calm"), ["node2"])
+
     def test_failover_beside_a_holder_on_a_third_node(self):
         image = f"{self.new_folder()}/image"
         devices = self.create_file_system(image), self.attach(image), self.attach(image)
