@@ -44,6 +44,20 @@ static bool is_whole_list(const struct object *o, const struct returned_list *l)
     return l->asked.count > 1;
 }
 
+/* Returns whether the list has a stored value that readers do not get, so that it is no reader's
+ * copy. */
+static bool has_hidden_value(const struct returned_list *l)
+{
+    for (size_t i = 0; i < l->asked.count; i++) {
+        const struct property *p = &l->asked.items[i];
+        const struct property *stored = property_find(&l->stored, p->name);
+        if (stored && property_equal(stored, p) &&
+            !property_equal(stored, property_find(&l->shown, p->name)))
+            return true;
+    }
+    return false;
+}
+
 /* Returns the words that follow the property's name in a refusal, or NULL if it may be stored. */
 static const char *explain_masked_property(const struct object *o, const struct returned_list *l,
                                            const struct property *p)
@@ -54,6 +68,11 @@ static const char *explain_masked_property(const struct object *o, const struct 
         return NULL;
     const bool is_hidden = stored && !property_equal(stored, shown);
     const bool is_as_shown = is_hidden && property_equal(shown, p);
+    /* An administrator may empty a command line in a list that has the other one. That is no proof
+     * for a secret, because a node of 1.8.0 gives readers the command lines. */
+    if (is_as_shown && !model_is_secret(o, p->name) && model_is_withheld(o, p->name) &&
+        has_hidden_value(l))
+        return NULL;
     /* Readers get a secret property empty, so any stars in it are the user's own. */
     if (model_is_secret(o, p->name) || (is_as_shown && model_is_withheld(o, p->name)))
         return is_as_shown && is_whole_list(o, l)

@@ -132,6 +132,8 @@ class Embedded(CommandTest, Checks):
                           self.refused(1, "resource", "set", name, *visible, f"{key}="))
         self.done("resource", "set", name, *visible)
         self.assertEqual(self.show(name)["properties"], stored)
+        self.done("resource", "set", name, *visible, "CommandLine=sleep 9", "CheckCommand=")  # an administrator's list
+        self.assertEqual(self.show(name)["properties"], {**stored, "CheckCommand": ""})
 
 
 class Pacemaker(PacemakerTest, Checks):
