@@ -258,7 +258,7 @@ static void ask_and_not_read(struct fixture *w)
         ssize_t n = 0;
         _cleanup_(buffer_fini) struct buffer pdu = {0};
         peer_connect(&peers[i], socket_of(w));
-        pdu_request_encode(&pdu, PDU_MAX_FRAGMENT, 1, 1, PRIVATE_OPNUM_Snapshot, NULL, 0);
+        pdu_request_encode(&pdu, PDU_MAX_FRAGMENT, 1, 1, PRIVATE_OPNUM_JournalStatus, NULL, 0);
         fcntl(peers[i].t->methods->fd(peers[i].t), F_SETFL, O_NONBLOCK);
         while (n >= 0) /* until the service stops reading */
             n = peers[i].t->methods->send(peers[i].t, pdu.data, pdu.size, -1);

@@ -343,7 +343,7 @@ class Top(CommandTest):
         detail = self.show("bad")["detail"]
         for columns, indent in (130, None), (80, 4):
             t = self.terminal(24, columns, command=(CLUSPORT, "status", "bad"))
-            lines = t.until(lambda lines: detail.split()[-1] in "".join(lines).partition("NOTE")[2])
+            lines = t.until(lambda lines: "".join(detail.split()[-3:]) in "".join(lines).partition("NOTE")[2].replace(" ", ""))
             lines = lines[["NOTE" in line for line in lines].index(True):]
             column = lines[0].index("NOTE")
             self.assertEqual([lines[1][column:], *(line[indent or column:] for line in lines[2:] if line)],
