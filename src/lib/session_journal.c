@@ -138,6 +138,7 @@ static void *reader_thread(void *argument)
     struct session *s = argument;
     struct session_read *r;
 
+    is_session_thread = true;
     pthread_mutex_lock(&s->lock);
     while ((r = next_read_locked(s))) {
         bool ending = s->ending;

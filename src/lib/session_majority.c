@@ -84,6 +84,7 @@ uint32_t session_majority_check(struct session *s)
 static void *majority_thread(void *argument)
 {
     struct session *s = argument;
+    is_session_thread = true;
     pthread_mutex_lock(&s->lock);
     while (!s->ending) {
         const int64_t until_ms =

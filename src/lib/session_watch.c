@@ -157,6 +157,7 @@ static bool report_connection(struct session *s, struct connection_loss *loss, u
 static void *watch_thread(void *argument)
 {
     struct session *s = argument;
+    is_session_thread = true;
     pthread_mutex_lock(&s->lock);
     uint64_t generation = s->watched_from;
     pthread_mutex_unlock(&s->lock);

@@ -238,8 +238,30 @@ static void test_race(void **state)
     remove_group(race.group);
 }
 
+/* A port with a format refers to its cluster. A thread of the session that looks at the port may
+ * keep it beyond its close, and then has the last reference to its own session. */
+static void test_the_last_handles_close_under_the_sessions_thread(void **)
+{
+    const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "port.stale,group.*"};
+    const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .dwFormat = CLUSPORT_FORMAT_JSON};
+    const size_t threads = count_paths("/proc/self/task/*");
+
+    for (uint64_t round = test_rounds(1000, 100000); round > 0; round--) {
+        HCHANGE port;
+        assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &port));
+        assert_true(CloseClusterNotifyPort(port));
+        assert_true(CloseCluster(cluster));
+        assert_non_null(cluster = OpenCluster(NULL));
+    }
+    assert_true(CloseCluster(cluster));
+    WAIT_WHILE(count_paths("/proc/self/task/*") > threads);
+    assert_non_null(cluster = OpenCluster(NULL));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_race)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_race),
+        cmocka_unit_test(test_the_last_handles_close_under_the_sessions_thread)};
     return cmocka_run_group_tests(tests, cluster_setup, cluster_teardown);
 }
