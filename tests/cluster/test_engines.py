@@ -43,11 +43,11 @@ def number_list(name, value):
 
 
 def changing_functions():
-    """Returns the library's functions, except those whose names say that they only read."""
+    """Returns the library's functions, except those whose names say that they only read, wait, or serve a port."""
     table = read(f"{SOURCE}/src/lib/functions.def")
     names = re.findall(r"^(?!NOT_BUILT)[A-Z_]+\((?!windows|notification)\w+, (\w+)", table, re.M)
     reading = ("Get|Open|Enum|Query|Read|Notif|Port|Describe|Preview|Check|Find|Sync|Version|"
-               "Reason|^CanResource|^Close|CloseKey")
+               "Reason|Wait|Acknowledge|^CanResource|^Close|CloseKey")
     return {name for name in names if not re.search(reading, name)}
 
 
