@@ -1,4 +1,4 @@
-# Older kernels and libraries. The scripts debian-11, musl and processors take minutes, and have targets in the Makefile.
+# Older kernels and libraries. The scripts musl and processors take minutes, and have targets in the Makefile.
 
 # The same cases run with the functions of this system and with their substitutes.
 foreach name, arguments : {
