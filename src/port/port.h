@@ -61,7 +61,7 @@ enum port_currency { PORT_CURRENT = 1, PORT_STALE = 2 };
 /* A verdict says what a change means to the selection of a registration. */
 enum port_verdict { VERDICT_INSIDE, VERDICT_OUTSIDE, VERDICT_ENTERED, VERDICT_LEFT };
 
-/* What a port needs to know the objects of its position: see trace.c. */
+/* A trace tells a port which objects there were at its position: see trace.c. */
 struct port_trace {
     uint64_t kinds[PORT_KIND_WORDS];
     struct buffer names; /* for those changes before `next`: their object's name until then */

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-/* What a port of a named reader knows of its turn. It has no I/O and no clock: the owner locks,
+/* A port of a named reader keeps its turn here. This has no I/O and no clock: the owner locks,
  * sends one question at a time, and passes the times of a clock that also counts a suspend.
  *
  * A port delivers only while a recent answer confirms its turn, and only after the leader has

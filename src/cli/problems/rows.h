@@ -4,7 +4,7 @@
 
 #include "cli/problems/view.h"
 
-/* What the row of a node or resource means. */
+/* These functions interpret the row of a node or resource. */
 
 bool has_node_state(const struct cluster_view *v, const char *node, const char *state);
 bool is_clone_instance(const struct cluster_view *v, const struct status_row *r);
