@@ -97,6 +97,9 @@ const char *detail_property(enum object_type type); /* returns the property that
  * what a resource waits for and its last failure. The text is malloc'ed, or NULL if out of
  * memory. */
 char *object_status(const struct model *m, const struct object *o);
+/* Updates has_unapplied. It must follow each change of the resource's private properties, of those
+ * of its start, or of its type's definition. So a reader of all objects touches no property. */
+void resource_compare_with_start(struct resource *r);
 enum change_kind change_property_kind(enum object_type type, enum property_scope scope);
 struct change_value value_none(void);
 struct change_value value_number(uint32_t n);
@@ -213,7 +216,7 @@ void object_key_remove(struct model *m, const struct object *o);
 /* resource_type.c: parses a definition. Returns 0, -EBADMSG or -ENOMEM. */
 int resource_type_parse(struct resource_type *t, const char *json, size_t size);
 /* Exchanges the definitions of t and `from`, which the caller then frees. */
-void resource_type_redefine(struct resource_type *t, struct resource_type *from);
+void resource_type_redefine(struct model *m, struct resource_type *t, struct resource_type *from);
 
 /* Ends a handler after its checks if model_check() has called it. */
 #define CHECKED(m)                                                                                 \

@@ -202,7 +202,7 @@ static bool has_new_secrets(const struct resource_type *t, const struct resource
 }
 
 /* Keeps the properties that were set on the type. */
-void resource_type_redefine(struct resource_type *t, struct resource_type *from)
+void resource_type_redefine(struct model *m, struct resource_type *t, struct resource_type *from)
 {
     struct resource_type old = *t;
     t->definition = from->definition;
@@ -229,6 +229,10 @@ void resource_type_redefine(struct resource_type *t, struct resource_type *from)
     from->content = old.content;
     from->secret = old.secret;
     from->commands = old.commands;
+    const struct map *resources = m->by_id[OBJECT_RESOURCE];
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
+        if (((struct resource *)e->value)->resource_type == t)
+            resource_compare_with_start(e->value);
 }
 
 static bool has_no_value(const struct property *p)
@@ -247,6 +251,7 @@ static void store_where_missing(struct model *m, const struct resource_type *t,
         if (r->resource_type != t || (own && (own->format != PROPERTY_SZ || own->size > 1)))
             continue;
         check_result(m, property_set(&r->o.private_, value));
+        resource_compare_with_start(r);
         object_touch(m, &r->o);
     }
 }
@@ -287,7 +292,7 @@ uint32_t handle_define_type(struct model *m, const struct model_command *in)
         if (known && strcmp(known->definition, t->definition) != 0) {
             m->has_new_secrets |= has_new_secrets(known, t);
             keep_dropped_defaults(m, known, t);
-            resource_type_redefine(known, t);
+            resource_type_redefine(m, known, t);
             object_touch(m, &known->o);
             emit(m, CHANGE_RESOURCE_TYPE_DLL_UPGRADED, &known->o, value_none(), value_none(),
                  REASON_NONE);

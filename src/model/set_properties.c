@@ -226,6 +226,8 @@ static uint32_t object_set_properties(struct model *m, const struct model_comman
         else
             set_private_property(m, o, &values.items[i], &old_values, &new_values);
     }
+    if (o->type == OBJECT_RESOURCE)
+        resource_compare_with_start((struct resource *)o);
     if (old_values.count == 0 && new_values.count == 0)
         return ERR_SUCCESS;
     object_touch(m, o);

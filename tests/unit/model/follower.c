@@ -102,6 +102,7 @@ static void describe_resource(const struct resource *r, struct buffer *out)
     describe_list("providers", &r->providers, out);
     describe_list("alternatives", &r->alternatives, out);
     describe_table(&r->started_with, out);
+    buffer_printf(out, " %d", r->has_unapplied);
 }
 
 static void describe_cluster(const struct cluster *c, struct buffer *out)

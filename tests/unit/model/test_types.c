@@ -82,6 +82,34 @@ static void test_a_new_definition_replaces_all_of_the_old(void **state)
     assert_true(t->at_once.count == 1 && t->secret.count == 1);
 }
 
+/* The strict fixture compares each result with that of a follower and of a newly loaded model. */
+static void test_each_change_decides_again_whether_a_restart_is_needed(void **state)
+{
+    struct fixture *f = *state;
+    const struct resource *a = model_resource(f->m, "a");
+    RECORD(f, model_record_may_run(f->m, a, true));
+    RECORD(f, model_record_state(f->m, a, RESOURCE_ONLINE, "", REASON_REQUEST));
+    assert_false(resource_needs_restart(a));
+    SET(f, ERR_RESOURCE_PROPERTIES_STORED, SET_PRIVATE_PROPERTIES, RESOURCE, "a",
+        TEXT_PROPERTY("State", "here"));
+    assert_true(resource_needs_restart(a));
+    SET(f, ERR_RESOURCE_PROPERTIES_STORED, SET_PRIVATE_PROPERTIES, RESOURCE, "a",
+        DEFAULT_PROPERTY("State"));
+    assert_false(resource_needs_restart(a));
+
+#define WITH_STATE(members)                                                                        \
+    ",'properties':[{'name':'Delay','format':'dword'},{'name':'State','format':'sz'," members "}]"
+    assert_int_equal(define(f, WITH_STATE("'default':'new'")), 0);
+    assert_true(resource_needs_restart(a));
+    assert_int_equal(define(f, WITH_STATE("'default':'new','at_once':true")), 0);
+    assert_false(resource_needs_restart(a));
+    assert_int_equal(define(f, WITH_STATE("'default':'new'")), 0);
+    RECORD(f, model_record_may_run(f->m, a, true));
+    assert_false(resource_needs_restart(a));
+    assert_int_equal(define(f, WITH_STATE("'required':true")), 0); /* "a" keeps the old default */
+    assert_false(resource_needs_restart(a));
+}
+
 static void test_values_that_become_secret_leave_the_history(void **state)
 {
     _cleanup_(buffer_fini) struct buffer history = {0};
@@ -301,6 +329,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         STRICT_TEST(test_wrong_definitions_are_refused),
         STRICT_TEST(test_a_new_definition_replaces_all_of_the_old),
+        STRICT_TEST(test_each_change_decides_again_whether_a_restart_is_needed),
         STRICT_TEST(test_values_that_become_secret_leave_the_history),
         STRICT_TEST(test_a_snapshot_has_all_objects_in_their_order),
         STRICT_TEST(test_each_word_of_a_definition_has_its_number),
