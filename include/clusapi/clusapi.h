@@ -402,9 +402,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterGroupControl(HGROUP hGroup, HNODE hHostNode
                                                   DWORD nInBufferSize, LPVOID lpOutBuffer,
                                                   DWORD nOutBufferSize, LPDWORD lpBytesReturned);
 /* Sets the preferred owners of a group, the most preferred node first. Other nodes follow in any
- * order. A group goes to the first node that can host it. ERROR_INVALID_HANDLE (the group's, or one
- * in the list), ERROR_INVALID_PARAMETER (a count without a list), ERROR_ASSERTION_FAILURE (a node
- * is no longer in the cluster). 3.1.4.2.55.
+ * order. A group goes to the first node that can host it. An empty list ends its preference.
+ * ERROR_INVALID_HANDLE (the group's, or one in the list), ERROR_INVALID_PARAMETER (a count without
+ * a list), ERROR_ASSERTION_FAILURE (a node is no longer in the cluster). 3.1.4.2.55.
  * Differs: on Pacemaker a running group moves to a better owner at once, unless its stickiness
  * holds it. A group made with pcs may have none, whatever its AutoFailbackType shows. */
 CLUSAPI_FUNCTION DWORD WINAPI SetClusterGroupNodeList(HGROUP hGroup, DWORD NodeCount,

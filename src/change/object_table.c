@@ -194,7 +194,7 @@ int object_table_index(const struct object_query *q, size_t count, char *texts, 
     for (size_t i = 0; i < count; i++)
         for (size_t k = 0; k < q->part_count; k++) {
             *ret++ = at;
-            if (q->parts[k] >= PART_COMMON)
+            if (q->parts[k] >= PART_COMMON && q->parts[k] <= PART_VALUE)
                 at = skip_listed_properties(at, end);
             else if (q->parts[k] >= PART_FIRST_LIST)
                 at = skip_listed_names(at, end);

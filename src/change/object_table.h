@@ -35,6 +35,8 @@ enum object_part {
     PART_PRIVATE,
     PART_SETTINGS,
     PART_VALUE,
+    PART_PREFERRED_OWNERS,
+    PART_EXCLUDED_NODES,
     PART_LIST_END,
 };
 

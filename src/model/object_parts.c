@@ -68,6 +68,26 @@ static void put_start_order_part(const struct part_writer *w, bool are_sets)
     }
 }
 
+static void put_preferred_owners_part(const struct part_writer *w)
+{
+    const struct property *ids = property_find(&w->o->common, PREFERRED_OWNERS);
+    for (const char *id = NULL; (id = id_list_next(ids, id));) {
+        const struct node *n = model_node(w->m, id);
+        if (n)
+            object_table_put_text(w->out, n->o.name);
+    }
+}
+
+static void put_excluded_nodes_part(const struct part_writer *w)
+{
+    const struct map *nodes = model_objects(w->m, OBJECT_NODE);
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        if (!resource_may_run_on(w->resource, n))
+            object_table_put_text(w->out, n->o.name);
+    }
+}
+
 static int put_shown_property(const struct property *p, void *context)
 {
     const struct part_writer *w = context;
@@ -149,6 +169,10 @@ static void put_listed_part(struct part_writer *w, enum object_part part)
         property_visit_private(w->o, put_shown_property, w);
     else if (part == PART_SETTINGS && schema_common(w->o->type))
         put_settings_part(w);
+    else if (part == PART_PREFERRED_OWNERS && w->group)
+        put_preferred_owners_part(w);
+    else if (part == PART_EXCLUDED_NODES && w->resource)
+        put_excluded_nodes_part(w);
     if (part == PART_READ_ONLY && w->resource)
         put_last_output(w);
     object_table_put_text(w->out, "");

@@ -147,7 +147,8 @@ static void add_id_once(struct buffer *ids, const char *id)
         buffer_append(ids, id, strlen(id) + 1);
 }
 
-/* Nodes that the client does not list follow those that it lists: [MS-CMRP] 3.1.4.2.55. */
+/* Nodes that the client does not list follow those that it lists: [MS-CMRP] 3.1.4.2.55. An empty
+ * list stays empty: on Pacemaker a list of all nodes would draw the group to the first one. */
 uint32_t request_prefer_owners(const struct request *r, struct model_command *command,
                                const char *group_id, const struct rpc_texts *node_ids)
 {
@@ -159,7 +160,7 @@ uint32_t request_prefer_owners(const struct request *r, struct model_command *co
             return ERR_ASSERTION_FAILURE;
         add_id_once(&ids, node->id);
     }
-    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e))
+    for (struct map_entry *e = map_first(nodes); e && ids.size > 0; e = map_next(nodes, e))
         add_id_once(&ids, ((const struct object *)e->value)->id);
     return request_set_list(r, command, OBJECT_GROUP, group_id, PREFERRED_OWNERS, &ids);
 }

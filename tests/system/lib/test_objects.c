@@ -275,7 +275,7 @@ static void preferred_owners(void **state)
 
     /* It is still there after a restart: the same list again is no change, and the next event is another's. */
     service_restart(service);
-    assert_ok(SetClusterGroupNodeList(group, 0, NULL));
+    assert_ok(SetClusterGroupNodeList(group, 1, list));
     assert_ok(SetClusterGroupName(group, L"preferred"));
     expect_v2(port, GROUP, GROUP_COMMON_PROPERTY, id, L"1", L"preferred", NULL);
     expect_preferred_owner(group, L"node1");

@@ -68,6 +68,24 @@ static void objects_have_the_named_parts(void **state)
     LocalFree(all);
 }
 
+static void owners_are_listed_only_while_they_are_set(void **state)
+{
+    HGROUP web = make_group(L"web");
+    HRESOURCE a = make_resource(web, L"a", DUMMY);
+    HNODE node = OpenClusterNode(cluster, NULL);
+    const CLUSPORT_QUERY query =
+        QUERY(GROUPS | RESOURCES, NULL, SELECTION(.ppszGroups = LIST("web")),
+              PARTS(ClusportPartName, ClusportPartPreferredOwners, ClusportPartExcludedNodes));
+    assert_read(query, "web|||a|||");
+    assert_ok(SetClusterGroupNodeList(web, 1, &node));
+    assert_ok(RemoveClusterResourceNode(a, node));
+    assert_read(query, "web|node1|||a||node1||");
+    assert_ok(SetClusterGroupNodeList(web, 0, NULL));
+    assert_ok(AddClusterResourceNode(a, node));
+    assert_read(query, "web|||a|||");
+    assert_true(CloseClusterNode(node));
+}
+
 static void a_name_is_no_pattern_unlike_a_selection(void **state)
 {
     HGROUP web = make_group(L"web"), db = make_group(L"db");
@@ -134,7 +152,7 @@ static void a_wrong_query_is_refused(void **state)
         QUERY(GROUPS, .pdwParts = good.pdwParts),
         QUERY(GROUPS, PARTS(0)),
         QUERY(GROUPS, PARTS(256 + ClusportPartName)),
-        QUERY(GROUPS, PARTS(ClusportPartValue + 1)),
+        QUERY(GROUPS, PARTS(ClusportPartExcludedNodes + 1)),
         QUERY(GROUPS, PARTS(ClusportPartId, ClusportPartId)),
         QUERY(GROUPS, "\xff", PARTS(ClusportPartName)),
         QUERY(GROUPS, NULL, SELECTION(LIST("nothing")), PARTS(ClusportPartName)),
@@ -158,6 +176,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         OWN_CLUSTER_TEST(objects_have_the_named_parts, cluster_setup),
+        OWN_CLUSTER_TEST(owners_are_listed_only_while_they_are_set, cluster_setup),
         OWN_CLUSTER_TEST(a_name_is_no_pattern_unlike_a_selection, cluster_setup),
         OWN_CLUSTER_TEST(a_key_has_subkeys_and_values, cluster_setup),
         OWN_CLUSTER_TEST(a_large_answer_comes_in_pages, cluster_setup),
