@@ -118,6 +118,7 @@ _clusport() {
             if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command")
             elif [[ $verb == owners || $verb == move ]] && [ -n "$name" ]; then choices=$(_clusport_names node)
             elif [ "$verb" = set ] && [ -n "$name" ]; then choices=$(_clusport_common group "$name" =; echo SingleNode=)
+            elif [ "$verb" = unset ] && [ -n "$name" ]; then choices=$(_clusport_common group "$name" ''; echo SingleNode)
             else choices=$(_clusport_names group); fi
             ;;
         resource)
@@ -152,7 +153,7 @@ _clusport() {
         choices=$'--cluster\n--host\n--format\n--socket\n--help'
         case $command in
         # Their usage leaves out the rare options.
-        group | resource) choices+=$'\n--all\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
+        group | resource) choices+=$'\n--all\n--any\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
         ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
         ;;

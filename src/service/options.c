@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/default_name.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/release.h"
@@ -17,7 +18,6 @@
 #include "feed/feed.h"
 #include "journal/journal.h"
 
-#define DEFAULT_CLUSTER_NAME "cluster"
 #define SMALLEST_FEED (64u << 10)
 #define LARGEST_FEED (1u << 30)
 #define LONGEST_NAME 250

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -12,13 +13,14 @@
 
 #include "base/macro.h"
 #include "base/quote.h"
+#include "base/text.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/commands/export_values.h"
+#include "cli/objects/cluster_identity.h"
+#include "cli/objects/configuration.h"
 #include "cli/objects/group_details.h"
 #include "cli/objects/last_error.h"
 #include "cli/objects/look_alike.h"
-#include "cli/objects/parts.h"
 #include "cli/options.h"
 #include "cli/session/connection.h"
 #include "cli/text/diagnostics.h"
@@ -27,97 +29,52 @@
 
 /* `clusport export` prints the commands that create or update groups, on this cluster or another.
  * People keep the script in version control, so it has no times and no ids, and each of its
- * commands can be repeated. */
-
-enum { NAME, TYPE, EXPRESSION, RESOURCES, PROVIDERS, SETS, PRIVATE, SETTINGS, ID, PART_COUNT };
-
-/* Only a user who names groups can mean one by its id, so that part is the last. */
-static const DWORD exported_parts[PART_COUNT] = {[NAME] = ClusportPartName,
-                                                 [TYPE] = ClusportPartRealType,
-                                                 [EXPRESSION] = ClusportPartExpression,
-                                                 [RESOURCES] = ClusportPartResources,
-                                                 [PROVIDERS] = ClusportPartProviders,
-                                                 [SETS] = ClusportPartProviderSets,
-                                                 [PRIVATE] = ClusportPartPrivate,
-                                                 [SETTINGS] = ClusportPartSettings,
-                                                 [ID] = ClusportPartId};
-
-/* An answer, and the parts of each of its objects by name. */
-struct named_objects {
-    CLUSPORT_OBJECTS *answer;
-    struct map *groups, *resources;
-};
+ * commands can be repeated. Commands that name nodes, or start or stop something, are comments. */
 
 struct script {
     struct cli *cli;
-    struct named_objects objects;
+    struct configuration configuration;
+    bool *is_exported;      /* for each of its groups */
     struct buffer commands; /* the head of the script depends on them */
     bool has_line_feed;     /* a word uses $nl */
-    bool knows_access;
-    json_t *alike_groups; /* names that look like others, and so need --force */
+    json_t *alike_groups;   /* names that look like others, and so need --force */
     json_t *alike_resources;
-    struct export_values values;
+    json_t *secrets;                    /* "PROPERTY of 'OBJECT'" for each secret in the script */
+    struct object_settings own, common; /* of the present object */
+    struct buffer pair;
 };
 
 /* ---- reading ---- */
 
-/* Reads the first parts of these groups and their resources, or of all if `groups` is NULL. On
- * failure it returns false, and the last error says why. */
-static bool read_named_objects(struct cli *cli, char **groups, DWORD part_count,
-                               struct named_objects *ret)
+static json_t *find_alike_among_all(struct cli *cli, CLUSTER_OBJECT_TYPE type)
 {
-    const CLUSPORT_SELECTION selection = {.cbSize = sizeof(selection),
-                                          .ppszGroups = (const char *const *)groups};
-    CLUSPORT_OBJECTS *all = read_object_parts(
-        cli->cluster, (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP) |
-                                                  CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_RESOURCE),
-                                       .pSelection = &selection,
-                                       .pdwParts = exported_parts,
-                                       .cParts = part_count});
+    _cleanup_parts_ CLUSPORT_OBJECTS *all =
+        read_object_parts(cli->cluster, (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(type),
+                                                         .pdwParts = &(DWORD){ClusportPartName},
+                                                         .cParts = 1});
     if (!all)
-        return false;
-    *ret = (struct named_objects){all, or_exit(map_create()), or_exit(map_create())};
-    for (size_t i = 0; i < all->cObjects; i++) {
-        const char *const *parts = all->ppszParts + i * part_count;
-        const bool is_group = i < all->cOfType[CLUSTER_OBJECT_TYPE_GROUP];
-        if (map_put(is_group ? ret->groups : ret->resources, parts[NAME], (void *)parts) ==
-                -ENOMEM ||
-            (is_group && part_count > ID &&
-             map_put(ret->groups, parts[ID], (void *)parts) == -ENOMEM))
+        return NULL;
+    _cleanup_(map_destroyp) struct map *names = or_exit(map_create());
+    for (size_t i = 0; i < all->cObjects; i++)
+        if (map_put(names, all->ppszParts[i], (void *)&all->ppszParts[i]) == -ENOMEM)
             or_exit(NULL);
-    }
-    return true;
+    return names_that_look_alike(names);
 }
 
-static void named_objects_fini(struct named_objects *o)
-{
-    map_destroy(o->groups);
-    map_destroy(o->resources);
-    LocalFree(o->answer);
-}
-
-/* A name may look like that of an object which is not exported. */
+/* A name may look like that of an object which is not exported. On failure this returns false, and
+ * the last error says why. */
 static bool read_exported_objects(struct script *s, char **groups)
 {
-    _cleanup_(named_objects_fini) struct named_objects names = {0};
-    if (!read_named_objects(s->cli, groups, groups ? PART_COUNT : ID, &s->objects) ||
-        (groups && !read_named_objects(s->cli, NULL, NAME + 1, &names)))
+    struct configuration *c = &s->configuration;
+    if (!configuration_read(s->cli, (const char *const *)groups, false, c))
         return false;
-    s->alike_groups = names_that_look_alike(groups ? names.groups : s->objects.groups);
-    s->alike_resources = names_that_look_alike(groups ? names.resources : s->objects.resources);
-    return true;
-}
-
-/* A user has the same access to all groups. */
-static void learn_access(struct script *s, const char *group_name)
-{
-    DWORD granted = 0;
-    _cleanup_free_ WCHAR *wide = wide_from_text(group_name);
-    HGROUP group = OpenClusterGroupEx(s->cli->cluster, wide, MAXIMUM_ALLOWED, &granted);
-    if (group)
-        CloseClusterGroup(group);
-    s->knows_access = group != NULL;
-    s->values.is_reader = !(granted & GENERIC_ALL);
+    s->is_exported = or_exit(calloc(c->group_count + 1, sizeof(*s->is_exported)));
+    s->alike_groups = groups ? find_alike_among_all(s->cli, CLUSTER_OBJECT_TYPE_GROUP)
+                             : names_that_look_alike(c->groups_by_name);
+    if (s->alike_groups)
+        s->alike_resources = groups ? find_alike_among_all(s->cli, CLUSTER_OBJECT_TYPE_RESOURCE)
+                                    : names_that_look_alike(c->resources_by_name);
+    return s->alike_resources;
 }
 
 /* ---- words and commands ---- */
@@ -149,171 +106,291 @@ static void end_command(struct script *s)
     put_script_text(s, " #\n");
 }
 
-static void end_command_with_pairs(struct script *s)
+/* Writes the start of a command. `has_dash` says that a later word looks like an option. */
+static void begin_command(struct script *s, const char *command, const char *name, bool has_dash)
 {
-    const char *pairs = (const char *)s->values.pairs.data;
-    for (size_t at = 0; at < s->values.pairs.size; at += strlen(pairs + at) + 1)
-        put_script_word(s, " ", pairs + at);
-    end_command(s);
-}
-
-/* Writes the masked values as comments, after the commands of their object. */
-static void put_masked_values(struct script *s)
-{
-    JSON_FOREACH (pair, s->values.masked) {
-        _cleanup_free_ char *safe = escape_controls(json_string_value(pair), "");
-        buffer_printf(&s->commands, "# Also set this, with its password: %s\n", safe);
-    }
-    json_array_clear(s->values.masked);
-}
-
-/* Writes the start of a command, with "--" before names that look like options. */
-static void begin_command(struct script *s, const char *command, const char *name,
-                          const char *other)
-{
-    put_script_text(s, "clusport ");
     put_script_text(s, command);
-    put_script_word(s, *name == '-' || *other == '-' ? " -- " : " ", name);
-    if (*other)
-        put_script_word(s, " ", other);
+    put_script_word(s, has_dash || *name == '-' ? " -- " : " ", name);
 }
 
-static void put_dependency(struct script *s, const char *command, const char *name,
-                           const char *provider)
+static void put_command(struct script *s, const char *command, const char *name,
+                        const char *const *words, size_t count)
 {
-    begin_command(s, command, name, provider);
+    bool has_dash = false;
+    for (size_t i = 0; i < count; i++)
+        has_dash |= *words[i] == '-';
+    begin_command(s, command, name, has_dash);
+    for (size_t i = 0; i < count; i++)
+        put_script_word(s, " ", words[i]);
     end_command(s);
 }
 
-static bool has_word_like_option(const struct buffer *words)
+/* ---- settings ---- */
+
+/* Returns "NAME=VALUE", which lasts until the next call. */
+static const char *word_setting(struct script *s, const struct listed_property *p)
 {
-    for (size_t at = 0; at < words->size; at += strlen((const char *)words->data + at) + 1)
-        if (words->data[at] == '-')
+    buffer_clear(&s->pair);
+    buffer_append(&s->pair, p->name, strlen(p->name));
+    buffer_append(&s->pair, "=", 1);
+    append_setting_value(&s->pair, p);
+    return or_exit(buffer_append(&s->pair, "", 1) == 0 ? s->pair.data : NULL);
+}
+
+static void put_settings(struct script *s, const struct object_settings *settings)
+{
+    for (size_t i = 0; i < settings->count; i++)
+        if (!settings->items[i].omission)
+            put_script_word(s, " ", word_setting(s, &settings->items[i].property));
+}
+
+static bool has_written_setting(const struct object_settings *settings)
+{
+    for (size_t i = 0; i < settings->count; i++)
+        if (!settings->items[i].omission)
             return true;
     return false;
 }
 
+static bool has_setting_like_option(const struct object_settings *settings)
+{
+    for (size_t i = 0; i < settings->count; i++)
+        if (!settings->items[i].omission && *settings->items[i].property.name == '-')
+            return true;
+    return false;
+}
+
+static void note_omission(struct script *s, const char *owner, const struct object_setting *setting)
+{
+    static const char *const reasons[] = {[OMISSION_BINARY] = "is binary",
+                                          [OMISSION_NAME] = "has '=' in its name",
+                                          [OMISSION_MASKED] = "has stars in place of a password"};
+    const struct listed_property *p = &setting->property;
+    if (setting->omission != OMISSION_PACEMAKER)
+        cli_note(s->cli, "left out of '%s': %s, which %s", owner, p->name,
+                 reasons[setting->omission]);
+    else if (strcmp(p->name, "Pacemaker.id") != 0)
+        cli_note(s->cli, "left out of '%s': %s=%s", owner, p->name,
+                 p->kind == LISTED_NUMBER || p->kind == LISTED_LIST ? "..." : p->value);
+    if (setting->omission == OMISSION_MASKED) {
+        _cleanup_free_ char *safe = escape_controls(word_setting(s, p), "");
+        buffer_printf(&s->commands, "# Also set this, with its password: %s\n", safe);
+    }
+}
+
+/* Names the settings that the object's commands lack, and collects their secrets. */
+static void account_for_settings(struct script *s, const char *owner,
+                                 const struct object_settings *settings)
+{
+    json_auto_t *withheld = NULL;
+    for (size_t i = 0; i < settings->count; i++) {
+        const struct object_setting *each = &settings->items[i];
+        const bool is_written = !each->omission || each->omission == OMISSION_MASKED;
+        if (is_written && (each->is_secret || each->has_password) &&
+            !s->configuration.types.is_reader)
+            json_push(s->secrets, json_sprintf("%s of '%s'", each->property.name, owner));
+        if (each->omission == OMISSION_WITHHELD) {
+            withheld = withheld ? withheld : or_exit(json_array());
+            json_push(withheld, json_string(each->property.name));
+        } else if (each->omission) {
+            note_omission(s, owner, each);
+        }
+    }
+    if (withheld) {
+        _cleanup_free_ char *names = join_texts(withheld, ", ");
+        cli_note(s->cli, "left out of '%s', because only administrators can read them: %s", owner,
+                 names);
+    }
+}
+
+/* `type` is NULL for a group. */
+static void find_settings(struct script *s, const struct configured_object *o, const char *type)
+{
+    settings_of_private(&s->configuration.types, type, o->private_list, &s->own);
+    settings_of_common(&s->configuration.types, o->settings_list, &s->common);
+}
+
+/* Writes the comments after the commands of an object. */
+static void end_object(struct script *s, const struct configured_object *o, const char *command)
+{
+    account_for_settings(s, o->name, &s->own);
+    account_for_settings(s, o->name, &s->common);
+    if (o->has_owners)
+        put_command(s, command, o->name, o->owners.items, o->owners.count);
+}
+
 /* ---- resources and groups ---- */
 
-static void put_resource(struct script *s, const char *group, const char *const *r)
+static void put_resource(struct script *s, const struct configured_resource *r)
 {
-    const char *name = r[NAME];
-    const bool is_accepted = export_private_values(&s->values, name, r[TYPE], r[PRIVATE]);
-    const bool has_dash = *name == '-' || *group == '-' || has_word_like_option(&s->values.pairs);
+    const char *name = r->o.name, *group = r->group->o.name;
+    find_settings(s, &r->o, r->type);
+    const bool has_dash = *name == '-' || *group == '-' || has_setting_like_option(&s->own);
     put_script_text(s, "clusport resource create --or-update");
     if (!has_dash)
         put_script_word(s, " ", name);
     put_script_word(s, has_dash ? " --group=" : " --group ", group);
-    put_script_word(s, has_dash ? " --type=" : " --type ", r[TYPE]);
+    put_script_word(s, has_dash ? " --type=" : " --type ", r->type);
     put_script_text(s, json_object_get(s->alike_resources, name) ? " --force" : "");
-    put_script_text(s, is_accepted ? "" : " --unchecked");
+    put_script_text(s, s->own.needs_unchecked ? " --unchecked" : "");
     if (has_dash)
         put_script_word(s, " -- ", name);
-    end_command_with_pairs(s);
-    export_common_values(&s->values, name, r[SETTINGS]);
-    if (s->values.pairs.size > 0) {
-        begin_command(s, "resource set --common", name, "");
-        end_command_with_pairs(s);
-    }
-    put_masked_values(s);
-}
-
-static void put_resource_dependencies(struct script *s, const char *const *r)
-{
-    const char *command = "resource depend --or-update";
-    if (*r[EXPRESSION])
-        put_dependency(s, command, r[NAME], r[EXPRESSION]);
-    else
-        for (const char *provider = r[PROVIDERS]; *provider; provider = next_listed(provider))
-            put_dependency(s, command, r[NAME], provider);
-}
-
-/* Writes the resources, and then their dependencies. They were read at the group's revision. */
-static void put_resources(struct script *s, const char *group, const char *names)
-{
-    for (const char *name = names; *name; name = next_listed(name))
-        put_resource(s, group, map_get(s->objects.resources, name));
-    for (const char *name = names; *name; name = next_listed(name))
-        put_resource_dependencies(s, map_get(s->objects.resources, name));
-}
-
-/* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates
- * the group only if it has resources or settings. */
-static int export_group(struct script *s, const char *name, bool is_implied)
-{
-    const char *const *g = map_get(s->objects.groups, name);
-    if (!g) {
-        SetLastError(ERROR_GROUP_NOT_FOUND);
-        return cli_last_error(s->cli, "cannot open group", name);
-    }
-    if (find_listed_text(g[PRIVATE], "Pacemaker.kind")) {
-        cli_note(s->cli, "left out: '%s' was configured by Pacemaker's tools; see cibadmin --query",
-                 name);
-        return EXIT_FALSE;
-    }
-    export_report_settings(s->cli, name, g[PRIVATE]);
-    if (!s->knows_access)
-        learn_access(s, name);
-    export_common_values(&s->values, name, g[SETTINGS]);
-    const char *single_node = find_listed_text(g[PRIVATE], SINGLE_NODE);
-    if (single_node && strcmp(single_node, "1") == 0 &&
-        buffer_append(&s->values.pairs, SINGLE_NODE "=1", sizeof(SINGLE_NODE "=1")) < 0)
-        or_exit(NULL);
-    if (!is_implied || *g[RESOURCES] || s->values.pairs.size > 0) {
-        put_script_text(s, "#\n"); /* an empty line with a CR would be a command */
-        begin_command(s,
-                      json_object_get(s->alike_groups, name) ? "group create --or-update --force"
-                                                             : "group create --or-update",
-                      name, "");
+    put_settings(s, &s->own);
+    end_command(s);
+    if (has_written_setting(&s->common)) {
+        begin_command(s, "clusport resource set --common", name, false);
+        put_settings(s, &s->common);
         end_command(s);
     }
-    if (s->values.pairs.size > 0) {
-        begin_command(s, "group set", name, "");
-        end_command_with_pairs(s);
-    }
-    put_masked_values(s);
-    put_resources(s, name, g[RESOURCES]);
-    return EXIT_DONE;
+    end_object(s, &r->o, "# clusport resource owners");
 }
 
-/* Writes the group's dependencies, after all groups are created. Omits those on groups that are not
- * exported: another cluster may lack them. */
-static void export_order(struct script *s, const char *name, const struct map *exported)
+static void put_resource_dependencies(struct script *s, const struct configured_resource *r)
 {
-    const char *const *g = map_get(s->objects.groups, name);
-    if (!g)
-        return;
-    for (const char *set = g[SETS]; *set; set = next_listed(set))
+    const char *command = "clusport resource depend --or-update", *expression = r->expression;
+    if (expression)
+        put_command(s, command, r->o.name, &expression, 1);
+    for (size_t i = 0; !expression && i < r->o.providers.count; i++)
+        put_command(s, command, r->o.name, &r->o.providers.items[i], 1);
+}
+
+/* SingleNode needs no --unchecked, so it goes with the common settings. */
+static bool take_single_node(struct object_settings *own)
+{
+    for (size_t i = 0; i < own->count; i++) {
+        const struct listed_property *p = &own->items[i].property;
+        if (strcasecmp(p->name, SINGLE_NODE) != 0 || p->kind != LISTED_TEXT ||
+            strcmp(p->value, "1") != 0)
+            continue;
+        memmove(own->items + i, own->items + i + 1, (--own->count - i) * sizeof(*own->items));
+        return true;
+    }
+    return false;
+}
+
+static void put_group(struct script *s, const struct configured_group *g)
+{
+    const char *name = g->o.name;
+    find_settings(s, &g->o, NULL);
+    put_script_text(s, "#\n"); /* an empty line with a CR would be a command */
+    put_command(s,
+                json_object_get(s->alike_groups, name) ? "clusport group create --or-update --force"
+                                                       : "clusport group create --or-update",
+                name, NULL, 0);
+    const bool is_single = take_single_node(&s->own);
+    if (is_single || has_written_setting(&s->common)) {
+        begin_command(s, "clusport group set", name, false);
+        put_settings(s, &s->common);
+        put_script_text(s, is_single ? " '" SINGLE_NODE "=1'" : "");
+        end_command(s);
+    }
+    if (has_written_setting(&s->own)) {
+        begin_command(s, "clusport group set --unchecked", name, has_setting_like_option(&s->own));
+        put_settings(s, &s->own);
+        end_command(s);
+    }
+    end_object(s, &g->o, "# clusport group owners");
+    for (size_t i = 0; i < g->resource_count; i++)
+        put_resource(s, &g->resources[i]);
+    for (size_t i = 0; i < g->resource_count; i++)
+        put_resource_dependencies(s, &g->resources[i]);
+}
+
+/* Every cluster has this group, so a script need not create it. */
+static bool is_core_group(const struct configured_group *g)
+{
+    return strcmp(g->o.name, CORE_GROUP) == 0;
+}
+
+/* Omits the dependencies on groups that are not exported: another cluster may lack them. */
+static void put_start_order(struct script *s, const struct configured_group *g, bool are_named)
+{
+    const struct configuration *c = &s->configuration;
+    for (const char *set = g->provider_sets; *set; set = next_listed(set))
         cli_note(s->cli,
                  "left out of '%s': it starts after the set of groups "
                  "'%s', which can only be created through the API",
-                 name, set);
-    for (const char *before = g[PROVIDERS]; *before; before = next_listed(before))
-        if (map_get(exported, before))
-            put_dependency(s, "group depend --or-update", name, before);
+                 g->o.name, set);
+    for (size_t i = 0; i < g->o.providers.count; i++) {
+        const char *name = g->o.providers.items[i];
+        const struct configured_group *before = map_get(c->groups_by_name, name);
+        if (before && (s->is_exported[before - c->groups] || (!are_named && is_core_group(before))))
+            put_command(s, "clusport group depend --or-update", g->o.name, &name, 1);
         else
-            cli_note(s->cli, "left out of '%s': it starts after '%s'", name, before);
+            cli_note(s->cli, "left out of '%s': it starts after '%s'", g->o.name, name);
+    }
 }
 
-/* `names` ends with NULL, or is NULL for all groups. Returns an exit code. */
-static int export_groups(struct script *s, char **names)
+/* These are the last requests, and not the states, which a failure or a failover changes. */
+static void put_wanted_states(struct script *s, const struct configured_group *g)
 {
-    _cleanup_(map_destroyp) struct map *exported = or_exit(map_create());
-    const CLUSPORT_OBJECTS *all = s->objects.answer;
-    int exit_code = EXIT_DONE;
-    for (size_t i = 0; names ? names[i] != NULL : i < all->cOfType[CLUSTER_OBJECT_TYPE_GROUP];
-         i++) {
-        const char *name = names ? names[i] : all->ppszParts[i * ID + NAME];
-        /* Every cluster has this group. */
-        int r = export_group(s, name, !names && strcmp(name, CORE_GROUP) == 0);
-        if (r == EXIT_FALSE) /* without GROUP, a group that cannot be exported is no error */
-            r = names ? EXIT_ERROR : EXIT_DONE;
-        else if (map_put(exported, name, s) == -ENOMEM)
-            or_exit(NULL);
-        exit_code = exit_code ? exit_code : r;
+    put_command(s, g->o.is_wanted ? "# clusport group online" : "# clusport group offline",
+                g->o.name, NULL, 0);
+    for (size_t i = 0; g->o.is_wanted && i < g->resource_count; i++)
+        if (!g->resources[i].o.is_wanted)
+            put_command(s, "# clusport resource offline", g->resources[i].o.name, NULL, 0);
+}
+
+/* Creates all groups before it orders them, and orders them before any may start. */
+static void put_groups(struct script *s, bool are_named)
+{
+    const struct configuration *c = &s->configuration;
+    for (size_t i = 0; i < c->group_count; i++)
+        if (s->is_exported[i])
+            put_group(s, &c->groups[i]);
+    put_script_text(s, "#\n");
+    for (size_t i = 0; i < c->group_count; i++)
+        if (s->is_exported[i])
+            put_start_order(s, &c->groups[i], are_named);
+    for (size_t i = 0; i < c->group_count; i++)
+        if (s->is_exported[i])
+            put_wanted_states(s, &c->groups[i]);
+}
+
+/* ---- choosing the groups ---- */
+
+/* Returns whether the group can be exported. */
+static bool choose_group(struct script *s, const struct configured_group *g)
+{
+    if (g->is_foreign)
+        cli_note(s->cli, "left out: '%s' was configured by Pacemaker's tools; see cibadmin --query",
+                 g->o.name);
+    return s->is_exported[g - s->configuration.groups] = !g->is_foreign;
+}
+
+static bool is_unused_group(struct script *s, const struct configured_group *g)
+{
+    find_settings(s, &g->o, NULL);
+    return g->resource_count == 0 && !has_written_setting(&s->own) &&
+           !has_written_setting(&s->common) && !g->o.has_owners && g->o.providers.count == 0 &&
+           !*g->provider_sets;
+}
+
+static void choose_all_groups(struct script *s)
+{
+    for (size_t i = 0; i < s->configuration.group_count; i++) {
+        const struct configured_group *g = &s->configuration.groups[i];
+        if (!is_core_group(g) || !is_unused_group(s, g))
+            choose_group(s, g);
     }
-    for (struct map_entry *e = map_first(exported); e; e = map_next(exported, e))
-        export_order(s, e->key, exported);
+}
+
+/* Returns an exit code. */
+static int choose_named_groups(struct script *s, char **names)
+{
+    const struct configuration *c = &s->configuration;
+    int exit_code = EXIT_DONE;
+    for (; *names; names++) {
+        const struct configured_group *g = map_get(c->groups_by_name, *names);
+        for (size_t i = 0; !g && i < c->group_count; i++)
+            g = text_equal(c->groups[i].id, *names) ? &c->groups[i] : NULL;
+        if (!g) {
+            SetLastError(ERROR_GROUP_NOT_FOUND);
+            exit_code = cli_last_error(s->cli, "cannot open group", *names);
+        } else if (!choose_group(s, g)) {
+            exit_code = EXIT_ERROR;
+        }
+    }
     return exit_code;
 }
 
@@ -324,10 +401,10 @@ static int export_groups(struct script *s, char **names)
 static void print_script_head(const struct script *s)
 {
     puts("# Written by clusport export. To create or update these groups: sh FILE");
-    if (json_array_size(s->values.contained) > 0) {
-        char *names = join_texts(s->values.contained, ", "), *safe = escape_controls(names, "");
+    if (json_array_size(s->secrets) > 0) {
+        char *names = join_texts(s->secrets, ", "), *safe = escape_controls(names, "");
         printf("# WARNING: this file contains secrets: %s\n", safe);
-        char *some = join_some(s->values.contained, FEW_NAMES);
+        char *some = join_some(s->secrets, FEW_NAMES);
         cli_note(s->cli,
                  "warning: the script contains secrets: %s; remove them before you share "
                  "or commit it",
@@ -384,13 +461,31 @@ static void note_omitted_sets(struct cli *cli)
         ClusterGroupSetCloseEnum(sets);
 }
 
+/* The end line says that nothing is missing, so that absence from the file has a meaning. */
+static void put_end_line(struct script *s)
+{
+    const struct configuration *c = &s->configuration;
+    if (!c->knows_owners)
+        cli_note(s->cli, "left out: the owners, because the service is older than this command");
+    if (!c->answer->fQuorate)
+        cli_note(s->cli, "warning: this node has no quorum, so the configuration may be outdated");
+    if (c->types.is_reader)
+        return;
+    _cleanup_free_ char *identity = cluster_identity(c);
+    buffer_printf(&s->commands, END_LINE " of %s\n", identity);
+}
+
 static void script_fini(struct script *s)
 {
-    named_objects_fini(&s->objects);
+    configuration_fini(&s->configuration);
+    free(s->is_exported);
     buffer_fini(&s->commands);
     json_decref(s->alike_groups);
     json_decref(s->alike_resources);
-    export_values_fini(&s->values);
+    json_decref(s->secrets);
+    object_settings_fini(&s->own);
+    object_settings_fini(&s->common);
+    buffer_fini(&s->pair);
 }
 
 static int verb_export(struct cli *cli, int argc, char **argv)
@@ -402,19 +497,27 @@ static int verb_export(struct cli *cli, int argc, char **argv)
         return exit_code;
     require_utf8(argc, argv);
     char **groups = argc > 1 ? argv + 1 : NULL;
-    _cleanup_(script_fini) struct script s = {.cli = cli, .values = export_values_begin(cli)};
+    _cleanup_(script_fini) struct script s = {.cli = cli, .secrets = or_exit(json_array())};
     if (!read_exported_objects(&s, groups))
         return cli_last_error(cli, "cannot list", "groups");
-    exit_code = export_groups(&s, groups);
+    if (groups)
+        exit_code = choose_named_groups(&s, groups);
+    else
+        choose_all_groups(&s);
+    put_groups(&s, groups);
+    /* Without its type a secret would not be known as one. */
+    if (s.configuration.types.error)
+        return cli_fail(cli, s.configuration.types.error, "cannot read the resource types");
     if (!groups)
         note_omitted_sets(cli);
+    if (exit_code == EXIT_DONE)
+        put_end_line(&s);
     if (buffer_failed(&s.commands))
         or_exit(NULL);
-    if (json_array_size(s.values.contained) > 0)
+    if (json_array_size(s.secrets) > 0)
         make_output_private(cli);
     print_script_head(&s);
-    if (s.commands.size > 0)
-        fwrite(s.commands.data, 1, s.commands.size, stdout);
+    fwrite(s.commands.data, 1, s.commands.size, stdout);
     return fflush(stdout) == 0 ? exit_code : EXIT_ERROR;
 }
 
@@ -425,7 +528,9 @@ const struct command command_export = {
     .help = "clusport export web > web.sh; CLUSPORT_CLUSTER=other sh web.sh\n"
             "Without GROUP, all groups are exported. The script sets only what differs from\n"
             "the defaults; a second run sets it again and resets nothing. It starts nothing:\n"
-            "use `clusport group online`. A warning lists any secrets in the script.\n"
+            "owners, and whether a group runs, are comments that you can turn into commands.\n"
+            "Only a complete script has the last line \"# end of cluster 'NAME'\". A warning\n"
+            "lists any secrets in it.\n"
             "Groups configured with Pacemaker's own tools are skipped and listed on standard\n"
             "error.",
     .run = verb_export,

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include <clusapi.h>
 #include <jansson.h>
@@ -14,6 +13,7 @@
 #include "cli/objects/listing.h"
 #include "cli/objects/look_alike.h"
 #include "cli/objects/object.h"
+#include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
 #include "cli/objects/shown_properties.h"
 #include "cli/options.h"
@@ -208,43 +208,59 @@ static int verb_group_delete(struct cli *cli, int argc, char **argv)
                               : cli_fail(cli, r, "cannot delete group '%s'", name);
 }
 
-/* Moves SingleNode to the front. It is the only private property of a group that has an effect.
- * Returns 0 or an exit code. */
-static int sort_group_properties(struct cli *cli, struct scoped_items *s)
+static void hint_at_private_property(struct cli *cli, HGROUP group, const struct scoped_items *s)
 {
-    for (int i = 0; i < s->count; i++) {
-        char *item = s->items[i];
-        if (strncasecmp(item, SINGLE_NODE "=", strlen(SINGLE_NODE "=")) != 0)
-            continue;
-        const char *value = strchr(item, '=') + 1;
-        if (strcmp(value, "0") != 0 && strcmp(value, "1") != 0)
-            return cli_usage(cli, SINGLE_NODE " must be 0 or 1, not '%s'", value);
-        s->items[i] = s->items[s->private_count];
-        s->items[s->private_count++] = item;
-    }
-    return 0;
+    json_auto_t *common = ask_formats(group, CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS);
+    for (int i = s->private_count; i < s->count && json_object_size(common) > 0; i++)
+        if (!find_property_of(common, s->items[i])) {
+            cli_note(cli, "--unchecked sets a property of your own");
+            return;
+        }
+}
+
+static int change_group_properties(struct cli *cli, int argc, char **argv, bool unsets)
+{
+    bool unchecked = false;
+    const struct option options[] = {{.name = "--unchecked", .is_given = &unchecked}, {0}};
+    if (cli_take_options(cli, &argc, argv, options, ACCEPT_DASH) != 0)
+        return EXIT_USAGE;
+    if (argc < 3)
+        return cli_usage(cli, "%s is missing",
+                         argc < 2 ? "GROUP"
+                         : unsets ? "PROPERTY..."
+                                  : "PROPERTY=VALUE...");
+    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
+    if (!o.handle)
+        return EXIT_ERROR;
+    struct scoped_items given = {.items = argv + 2, .count = argc - 2, .private_count = argc - 2};
+    _cleanup_free_ char *complaint = unchecked ? NULL : sort_group_items(o.group, &given);
+    if (complaint)
+        return cli_usage(cli, "%s", complaint);
+    const int verdict = preview_scoped_items(cli, &o, &given, unsets);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
+    _cleanup_free_ char *failure = formatted_text("cannot change group '%s'", o.name);
+    const int exit_code = change_scoped_items(cli, &o, &given, unsets, failure);
+    if (exit_code == EXIT_ERROR && !unsets)
+        hint_at_private_property(cli, o.group, &given);
+    return exit_code == EXIT_DONE ? print_done(cli, unsets ? "unset" : "set", o.name) : exit_code;
 }
 
 static int verb_group_set(struct cli *cli, int argc, char **argv)
 {
-    _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
-    if (!o.handle)
-        return EXIT_ERROR;
-    struct scoped_items given = {.items = argv + 2, .count = argc - 2};
-    if (sort_group_properties(cli, &given) != 0)
-        return EXIT_USAGE;
-    const int verdict = preview_scoped_items(cli, &o, &given, false);
-    if (verdict != REQUEST_GOES_ON)
-        return verdict;
-    char *failure = formatted_text("cannot change group '%s'", o.name);
-    const int exit_code = change_scoped_items(cli, &o, &given, false, failure);
-    free(failure);
-    return exit_code == EXIT_DONE ? print_done(cli, "set", o.name) : exit_code;
+    return change_group_properties(cli, argc, argv, false);
+}
+
+static int verb_group_unset(struct cli *cli, int argc, char **argv)
+{
+    return change_group_properties(cli, argc, argv, true);
 }
 
 /* Sets the preferred owners, the most preferred one first. */
 static int verb_group_owners(struct cli *cli, int argc, char **argv)
 {
+    if (take_owners(cli, &argc, argv) != 0)
+        return EXIT_USAGE;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
@@ -256,9 +272,9 @@ static int verb_group_owners(struct cli *cli, int argc, char **argv)
         return EXIT_ERROR;
     _cleanup_free_ char *names = join_arguments(argc - 2, argv + 2);
     const DWORD r = SetClusterGroupNodeList(o.group, (DWORD)argc - 2, nodes);
-    return r == ERROR_SUCCESS
-               ? print_done_as(cli, "has these preferred owners", o.name, "prefers %s", names)
-               : cli_fail(cli, r, "cannot set the owners of '%s'", o.name);
+    return r == ERROR_SUCCESS ? print_done_as(cli, "has these preferred owners", o.name,
+                                              "prefers %s", *names ? names : "no node")
+                              : cli_fail(cli, r, "cannot set the owners of '%s'", o.name);
 }
 
 static int verb_group_depend(struct cli *cli, int argc, char **argv)
@@ -275,8 +291,11 @@ static const struct verb verbs[] = {
     {"create", "GROUP [--or-update] [--force]", verb_group_create, .tells_change = true},
     {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},
     {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},
-    {"set", "GROUP PROPERTY=VALUE...", verb_group_set, EFFECT_PREVIEWED, .tells_change = true},
-    {"owners", "GROUP NODE...", verb_group_owners, EFFECT_PREVIEWED},
+    {"set", "GROUP [--unchecked] PROPERTY=VALUE...", verb_group_set, EFFECT_PREVIEWED,
+     .tells_change = true},
+    {"unset", "GROUP [--unchecked] PROPERTY...", verb_group_unset, EFFECT_PREVIEWED,
+     .tells_change = true},
+    {"owners", "GROUP NODE...|--any", verb_group_owners, EFFECT_PREVIEWED},
     {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online,
      EFFECT_PREVIEWED, .tells_change = true},
     {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED,
@@ -292,16 +311,18 @@ static const struct verb verbs[] = {
 const struct command command_group = {
     .name = "group",
     .summary = "manage groups of resources that start, stop and move together",
-    .help = "owners: set the group's preferred nodes, most preferred first.\n"
+    .help = "owners: set the group's preferred nodes, most preferred first; --any: none.\n"
             "move: move the group to NODE, or to a node that the cluster chooses.\n"
             "set: change the common properties that `clusport group show` lists, such as\n"
             "Priority. SingleNode=1 exempts a group meant for one node from `clusport check`.\n"
+            "unset: reset common properties to their defaults, and remove private ones.\n"
             "On Pacemaker, owners and set can move or stop running groups at once.\n"
             "depend: start GROUP after EARLIER-GROUP. Starting GROUP starts both; GROUP stays\n"
             "online when EARLIER-GROUP stops.\n"
             "start and stop are aliases for online and offline.\n"
             "\n"
             "--recursive  take the group offline and delete its resources first\n"
+            "--unchecked  the properties are private ones, with any names\n"
             "--or-update  accept an existing group or dependency\n"
             "--force      do not warn about a name that looks like an existing one\n"
             "--wait       wait until the group reaches the state (exit code 124 on timeout,\n"

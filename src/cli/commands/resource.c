@@ -530,37 +530,47 @@ static bool is_node_named(struct cli *cli, const char *given, const json_t *name
 }
 
 /* Adds the listed nodes before it removes the others, so that the resource always has a possible
- * owner. */
+ * owner. Returns an exit code. */
+static int set_possible_owners(struct cli *cli, const struct cli_object *o, const json_t *nodes,
+                               int count, char **owners)
+{
+    const int verdict = preview_owners(cli, o, count, owners);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
+    DWORD r = ERROR_SUCCESS;
+    for (int k = 0; k < count && r == ERROR_SUCCESS; k++)
+        r = allow_node(cli, o->resource, owners[k], true);
+    /* After an error another call would clear the reason. */
+    for (size_t i = 0; i < json_array_size(nodes) && r == ERROR_SUCCESS; i++) {
+        const json_t *name = json_array_get(nodes, i);
+        bool is_listed = false;
+        for (int k = 0; k < count; k++)
+            is_listed = is_listed || is_node_named(cli, owners[k], name);
+        if (!is_listed)
+            r = allow_node(cli, o->resource, json_string_value(name), false);
+    }
+    if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot set the possible owners of '%s'", o->name);
+    _cleanup_free_ char *names = join_arguments(count, owners);
+    return print_done_as(cli, "has these possible owners", o->name, "can run on %s", names);
+}
+
 static int verb_resource_owners(struct cli *cli, int argc, char **argv)
 {
+    if (take_owners(cli, &argc, argv) != 0)
+        return EXIT_USAGE;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    const int verdict = preview_owners(cli, &o, argc - 2, argv + 2);
-    if (verdict != REQUEST_GOES_ON)
-        return verdict;
-    json_t *others = read_object_names(cli->cluster, CLUSTER_ENUM_NODE), *name;
-    DWORD r = others ? ERROR_SUCCESS : GetLastError();
-    size_t i;
-    for (int k = 2; k < argc && r == ERROR_SUCCESS; k++)
-        r = allow_node(cli, o.resource, argv[k], true);
-    json_array_foreach (others, i, name) {
-        if (r != ERROR_SUCCESS)
-            break; /* another call would clear the reason */
-        bool is_listed = false;
-        for (int k = 2; k < argc; k++)
-            is_listed = is_listed || is_node_named(cli, argv[k], name);
-        if (!is_listed)
-            r = allow_node(cli, o.resource, json_string_value(name), false);
-    }
-    json_decref(others);
-    if (r != ERROR_SUCCESS)
-        return cli_fail(cli, r, "cannot set the possible owners of '%s'", argv[1]);
-    char *names = join_arguments(argc - 2, argv + 2);
-    const int exit_code =
-        print_done_as(cli, "has these possible owners", argv[1], "can run on %s", names);
-    free(names);
-    return exit_code;
+    json_auto_t *nodes = read_object_names(cli->cluster, CLUSTER_ENUM_NODE);
+    if (!nodes)
+        return cli_fail(cli, GetLastError(), "cannot set the possible owners of '%s'", o.name);
+    if (argc > 2)
+        return set_possible_owners(cli, &o, nodes, argc - 2, argv + 2);
+    _cleanup_free_ char **all = or_exit(calloc(json_array_size(nodes) + 1, sizeof(*all)));
+    for (size_t i = 0; i < json_array_size(nodes); i++)
+        all[i] = (char *)json_string_value(json_array_get(nodes, i));
+    return set_possible_owners(cli, &o, nodes, (int)json_array_size(nodes), all);
 }
 
 static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
@@ -600,7 +610,7 @@ static const struct verb verbs[] = {
     {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend, EFFECT_PREVIEWED,
      .tells_change = true},
     {"undepend", "RESOURCE PROVIDER", verb_object_undepend, EFFECT_PREVIEWED, .tells_change = true},
-    {"owners", "RESOURCE NODE...", verb_resource_owners, EFFECT_PREVIEWED},
+    {"owners", "RESOURCE NODE...|--any", verb_resource_owners, EFFECT_PREVIEWED},
     {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online, EFFECT_PREVIEWED,
      .tells_change = true},
     {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED,
@@ -642,7 +652,7 @@ const struct command command_resource = {
             "list: GROUP, TYPE and NAME may be patterns such as 'web-*'.\n"
             "depend: add a dependency on PROVIDER. EXPRESSION replaces all dependencies:\n"
             "with '([ip1] or [ip2])', either one is enough.\n"
-            "owners: restrict the resource, and thus its group, to these nodes.\n"
+            "owners: restrict the resource, and thus its group, to these nodes; --any: all.\n"
             "cleanup: clear the fail counts that `show` lists, so that the resource may run\n"
             "on those nodes again. A replica can then be promoted, even with old data.\n"
             "maintenance: keep the resource online without monitoring it, for example while\n"

@@ -6,6 +6,8 @@
 
 #include <clusapi.h>
 
+#include "cli/objects/property_scope.h"
+
 #define SINGLE_NODE "SingleNode" /* private property: the group is limited to one node on purpose */
 #define PACEMAKER_KIND "Pacemaker.kind" /* private property */
 #define CORE_GROUP "Cluster Group"      /* is created with the cluster, and usually stays empty */
@@ -14,5 +16,9 @@
  * group; otherwise NULL. `group` is a name or an id. */
 char *pacemaker_kind(HCLUSTER cluster, const char *group);
 bool runs_on_several_nodes(HCLUSTER cluster, const char *group); /* true for a clone or bundle */
+
+/* Moves the private items to the front: SingleNode, and those that the group has already, unless a
+ * common property has that name. `group` may be NULL. Returns NULL, or a malloc'ed error message. */
+char *sort_group_items(HGROUP group, struct scoped_items *s);
 
 #endif

@@ -19,6 +19,9 @@ int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);
 int verb_group_move(struct cli *cli, int argc, char **argv);
 int verb_resource_restart(struct cli *cli, int argc, char **argv);
+/* Parses the arguments of `owners`. The nodes begin at argv[2], and after --any there are none.
+ * Returns 0 or an exit code. */
+int take_owners(struct cli *cli, int *argc, char **argv);
 /* Works as preview_request(), for setting the owners of a group or resource to the nodes in
  * `names`. */
 int preview_owners(struct cli *cli, const struct cli_object *o, int count, char **names);

@@ -540,9 +540,9 @@ class Messages(CliTest):
         code, script, _ = outcome("export")
         commands = [re.sub(r" '\w+=.* #", " ... #", line) for line in script.splitlines() if line.startswith("clusport")]
         self.assertEqual((code, commands), (0, [f"clusport {line} #" for line in (
+            "group create --or-update -- '-h1'", "resource create --or-update --group='-h1' --type='Formats' --unchecked -- 'f' ...",
             "group create --or-update 'g'", "resource create --or-update --group='g' --type='ocf:heartbeat:Dummy' -- '-r'",
             "resource set --common -- '-r' ...", "resource create --or-update 's' --group 'g' --type 'Formats' ...",
-            "group create --or-update -- '-h1'", "resource create --or-update --group='-h1' --type='Formats' --unchecked -- 'f' ...",
             "group depend --or-update 'g' 'Cluster Group'")]))
         shell = subprocess.run(["sh"], input="clusport() { printf '%s\\0' \"$@\"; }\n" + script, capture_output=True, text=True, timeout=LIMIT)
         given = dict(word.split("=", 1) for word in shell.stdout.split("\0") if word.startswith(("List=", "Path=\x85")))

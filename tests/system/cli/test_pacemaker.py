@@ -478,8 +478,8 @@ class Pacemaker(PacemakerTest):
         self.done("group", "depend", "web", "dbs")
         code, script, notes = outcome("export")
         self.assertEqual((code, notes.replace("clusport: export: left out", "").splitlines()),
-                         (0, [" of 'web': Pacemaker.priority=5", " of 'page': Pacemaker.target-role=Started",
-                              ": 'dbs' was configured by Pacemaker's tools; see cibadmin --query", " of 'web': it starts after 'dbs'"]))
+                         (0, [": 'dbs' was configured by Pacemaker's tools; see cibadmin --query", " of 'web': Pacemaker.priority=5",
+                              " of 'page': Pacemaker.target-role=Started", " of 'web': it starts after 'dbs'"]))
         self.assertNotRegex(script, "dbs|Pacemaker|unchecked")
         self.refused(1, "export", "dbs")
         self.assertIs(self.json("status")["maintenance"], True)

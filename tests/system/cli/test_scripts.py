@@ -113,7 +113,7 @@ class Export(CliTest):
         self.assertIn("([ip1] or [ip2])", self.show("app")["depends_on_expression"])
         self.assertNotIn("depends_on_expression", self.show("ip1"))
         script = self.done("export")
-        self.assertIn(" 'Odd=1' '--odd=2'", script)
+        self.assertIn(" '--odd=2' 'Odd=1'", script)
         self.new_service().start()
         run_shell(input=script, check=True)
         self.assertEqual(self.done("export"), script)
@@ -159,10 +159,10 @@ class Export(CliTest):
     def test_only_what_differs_from_the_defaults(self):
         self.assertEqual([line for line in self.shop().splitlines() if line[0] != "#"], ["set -e #", *(f"clusport {line} #" for line in (
             "group create --or-update 'db'", "group create --or-update 'web'", "group set 'web' 'Priority=3000'",
-            "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
             "resource create --or-update 'app' --group 'web' --type 'Generic Application' 'CommandLine=sleep 1000' 'CurrentDirectory='",
-            "resource set --common 'app' 'IsAlivePollInterval=2000'", "resource depend --or-update 'app' 'disk'",
-            "group depend --or-update 'web' 'db'"))])
+            "resource set --common 'app' 'IsAlivePollInterval=2000'",
+            "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
+            "resource depend --or-update 'app' 'disk'", "group depend --or-update 'web' 'db'"))])
         self.assertEqual(run("export").stderr, "")
         self.done("resource", "set", "app", "Environment=KEY=hunter2")
         self.done("resource", "create", "mail", "--group", "Cluster Group", "--type", "Network Name", "--unchecked", "Password=hunter2")
@@ -194,7 +194,7 @@ class Export(CliTest):
         script = self.shop()
         self.done("resource", "set", "app", "StopSignal=INT", "RestartThreshold=9")
         by_hand = self.done("export")
-        self.assertRegex(run_shell(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\ndisk unchanged\napp updated\n")
+        self.assertRegex(run_shell(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\napp updated\napp set\ndisk unchanged\n")
         self.assertEqual(self.done("export"), by_hand.replace("sleep 1000", "sleep 1001"))
         update = "resource", "create", "app", "--or-update", "StopSignal=HUP"
         self.assertIn("exists in group 'web', not in 'db'", self.refused(1, *update, "--group", "db", "--type", "Generic Application"))
