@@ -5,25 +5,28 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 #define BUCKETS_FIRST 16
+constexpr size_t NODES_AHEAD = 16; /* an iteration asks the processor for a node this early */
 
 struct map_node {
     struct map_entry entry;
+    size_t place; /* in the map's order */
     uint64_t hash;
-    struct map_node *chain;           /* next node in the bucket */
-    struct map_node *previous, *next; /* insertion order */
-    char key[];                       /* empty for a number, which its hash represents */
+    struct map_node *chain; /* next node in the bucket */
+    char key[];             /* empty for a number, which its hash represents */
 };
 
 struct map {
     struct map_node **buckets;
     size_t bucket_count; /* a power of two */
     size_t count;
-    struct map_node *first, *last;
-    struct map_node *visited; /* last result of map_at(), or NULL */
-    size_t visited_index;
+    /* The nodes in insertion order, from `begin` to before `end`. A removed one leaves NULL between
+     * others. In a linked list, an iteration would have to wait for memory at each node. */
+    struct map_node **order;
+    size_t begin, end, capacity;
 };
 
 struct map *map_create(void)
@@ -44,10 +47,9 @@ void map_destroy(struct map *m)
 {
     if (!m)
         return;
-    for (struct map_node *n = m->first, *next; n; n = next) {
-        next = n->next;
-        free(n);
-    }
+    for (size_t i = m->begin; i < m->end; i++)
+        free(m->order[i]);
+    free(m->order);
     free(m->buckets);
     free(m);
 }
@@ -98,7 +100,10 @@ static void map_grow(struct map *m)
     struct map_node **buckets = calloc(count, sizeof(*buckets));
     if (!buckets)
         return;
-    for (struct map_node *n = m->first; n; n = n->next) {
+    for (size_t i = m->begin; i < m->end; i++) {
+        struct map_node *n = m->order[i];
+        if (!n)
+            continue;
         struct map_node **head = &buckets[n->hash & (count - 1)];
         n->chain = *head;
         *head = n;
@@ -115,7 +120,8 @@ static int map_put_hashed(struct map *m, const char *key, uint64_t hash, void *v
         return -EEXIST;
 
     const size_t key_size = key ? strlen(key) + 1 : 0;
-    struct map_node *n = malloc(sizeof(*n) + key_size);
+    struct map_node *n =
+        ARRAY_RESERVE(m->order, m->capacity, m->end + 1) ? malloc(sizeof(*n) + key_size) : NULL;
     if (!n)
         return -ENOMEM;
     if (m->count >= m->bucket_count)
@@ -128,10 +134,8 @@ static int map_put_hashed(struct map *m, const char *key, uint64_t hash, void *v
     struct map_node **head = &m->buckets[hash & (m->bucket_count - 1)];
     n->chain = *head;
     *head = n;
-    n->previous = m->last;
-    n->next = NULL;
-    *(m->last ? &m->last->next : &m->first) = n;
-    m->last = n;
+    n->place = m->end++;
+    m->order[n->place] = n;
     m->count++;
     return 0;
 }
@@ -146,6 +150,33 @@ int map_put_number(struct map *m, uint64_t key, void *value)
     return map_put_hashed(m, NULL, number_hash(key), value);
 }
 
+static void map_close_gaps(struct map *m)
+{
+    size_t count = 0;
+    for (size_t i = m->begin; i < m->end; i++) {
+        struct map_node *n = m->order[i];
+        if (!n)
+            continue;
+        n->place = count++;
+        m->order[n->place] = n;
+    }
+    m->begin = 0;
+    m->end = count;
+}
+
+/* At least half of the places stay in use, and so do the first and the last one. */
+static void map_vacate(struct map *m, size_t place)
+{
+    m->order[place] = NULL;
+    m->count--;
+    while (m->begin < m->end && !m->order[m->begin])
+        m->begin++;
+    while (m->begin < m->end && !m->order[m->end - 1])
+        m->end--;
+    if (m->end > 2 * m->count)
+        map_close_gaps(m);
+}
+
 static void *map_remove_hashed(struct map *m, const char *key, uint64_t hash)
 {
     struct map_node **link = find_link(m, key, hash);
@@ -153,11 +184,8 @@ static void *map_remove_hashed(struct map *m, const char *key, uint64_t hash)
     if (!n)
         return NULL;
 
-    m->visited = NULL;
     *link = n->chain;
-    *(n->previous ? &n->previous->next : &m->first) = n->next;
-    *(n->next ? &n->next->previous : &m->last) = n->previous;
-    m->count--;
+    map_vacate(m, n->place);
     void *value = n->entry.value;
     free(n);
     return value;
@@ -175,30 +203,29 @@ void *map_remove_number(struct map *m, uint64_t key)
 
 struct map_entry *map_first(const struct map *m)
 {
-    return m->first ? &m->first->entry : NULL;
+    return m->count > 0 ? &m->order[m->begin]->entry : NULL;
 }
 
 struct map_entry *map_last(const struct map *m)
 {
-    return m->last ? &m->last->entry : NULL;
+    return m->count > 0 ? &m->order[m->end - 1]->entry : NULL;
 }
 
 struct map_entry *map_next(const struct map *m, const struct map_entry *e)
 {
-    (void)m;
-    const struct map_node *n = container_of(e, const struct map_node, entry);
-    return n->next ? &n->next->entry : NULL;
+    size_t place = container_of(e, const struct map_node, entry)->place + 1;
+    if (place + NODES_AHEAD < m->end)
+        __builtin_prefetch(m->order[place + NODES_AHEAD]);
+    while (place < m->end && !m->order[place])
+        place++;
+    return place < m->end ? &m->order[place]->entry : NULL;
 }
 
 struct map_entry *map_at(struct map *m, size_t index)
 {
     if (index >= m->count)
         return NULL;
-    if (!m->visited || index < m->visited_index) {
-        m->visited = m->first;
-        m->visited_index = 0;
-    }
-    for (; m->visited_index < index; m->visited_index++)
-        m->visited = m->visited->next;
-    return &m->visited->entry;
+    if (m->end - m->begin > m->count)
+        map_close_gaps(m);
+    return &m->order[m->begin + index]->entry;
 }

@@ -105,6 +105,32 @@ static void test_order_is_insertion_order(void **state)
     }
 }
 
+/* The map grows and shrinks in turns, so that its order gets gaps everywhere, and closes them. */
+static void test_any_changes_keep_the_order_of_a_plain_array(void **)
+{
+    static char values[20000];
+    _cleanup_(map_destroyp) struct map *m = map_create();
+    size_t keys[ARRAY_SIZE(values)], count = 0;
+    unsigned seed = 1;
+    for (size_t step = 0; step < ARRAY_SIZE(values); step++) {
+        if (count == 0 || rand_r(&seed) % 4 < (step / 100 % 2 ? 1 : 3)) {
+            assert_int_equal(map_put_number(m, keys[count++] = step, &values[step]), 0);
+        } else {
+            const size_t i = (size_t)rand_r(&seed) % count--;
+            assert_ptr_equal(map_remove_number(m, keys[i]), &values[keys[i]]);
+            memmove(keys + i, keys + i + 1, (count - i) * sizeof(*keys));
+        }
+        struct map_entry *e = map_first(m), *last = NULL;
+        for (size_t i = 0; i < count; i++, last = e, e = map_next(m, e)) {
+            assert_ptr_equal(e->value, &values[keys[i]]);
+            if (step % 97 == 0)
+                assert_ptr_equal(map_at(m, i), e);
+        }
+        assert_null(e);
+        assert_ptr_equal(map_last(m), last);
+    }
+}
+
 static void test_keys_with_the_same_hash_differ(void **state)
 {
     char a[2000] = "", b[2000] = "";
@@ -124,6 +150,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_keys_without_regard_to_case),
+        cmocka_unit_test(test_any_changes_keep_the_order_of_a_plain_array),
         cmocka_unit_test(test_the_map_keeps_its_own_key),
         cmocka_unit_test(test_numbers_as_keys),
         cmocka_unit_test(test_entries_have_numbers),
