@@ -105,3 +105,43 @@ int model_select_groups(const struct model *m, const struct selection *selection
                        .found = ret};
     return selection_has_groups(selection) ? search_find_objects(&s, NULL) : 0;
 }
+
+/* ---- reading ahead ---- */
+
+constexpr size_t CACHE_LINE = 64;
+constexpr size_t LOOK_AHEAD = 4; /* the objects that a walk reads while memory answers */
+
+/* The type is not known before the object is read, so this covers the largest usual one. */
+static void prefetch_object(const void *o)
+{
+    for (size_t at = 0; at < sizeof(struct resource) + CACHE_LINE; at += CACHE_LINE)
+        __builtin_prefetch((const void *)((uintptr_t)o + at));
+}
+
+static const struct group *group_or_null(const struct object *o)
+{
+    return o->type == OBJECT_GROUP ? (const struct group *)o : NULL;
+}
+
+static void prefetch_object_fields(const struct object *o)
+{
+    __builtin_prefetch(o->name);
+    __builtin_prefetch(o->id);
+    if (group_or_null(o))
+        __builtin_prefetch(group_or_null(o)->resources.items);
+    if (o->type == OBJECT_RESOURCE) {
+        __builtin_prefetch(((const struct resource *)o)->failure);
+        __builtin_prefetch(((const struct resource *)o)->group);
+    }
+}
+
+void model_prefetch(const struct pointer_list *objects, size_t at)
+{
+    if (at + 3 * LOOK_AHEAD >= objects->count)
+        return;
+    prefetch_object(objects->items[at + 3 * LOOK_AHEAD]);
+    prefetch_object_fields(objects->items[at + 2 * LOOK_AHEAD]);
+    const struct group *g = group_or_null(objects->items[at + LOOK_AHEAD]);
+    for (size_t i = 0; g && i < MIN(g->resources.count, 2 * LOOK_AHEAD); i++)
+        prefetch_object(g->resources.items[i]);
+}

@@ -17,4 +17,8 @@ int model_select(const struct model *m, const struct selection *s, enum object_t
  * Finds none if that list is not given. */
 int model_select_groups(const struct model *m, const struct selection *s, struct pointer_list *ret);
 
+/* Asks the processor for the objects that a walk reads after the one at `at`. They are scattered
+ * over the heap, so a walk over thousands would spend most of its time waiting for memory. */
+void model_prefetch(const struct pointer_list *objects, size_t at);
+
 #endif

@@ -84,6 +84,7 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
     for (size_t i = 0; i < found.count; i++) {
         if (!page_takes_object(p))
             continue;
+        model_prefetch(&found, i);
         model_put_parts(request_model(r), found.items[i], &p->query, may_see_secrets(r), &p->table);
         count++;
     }
