@@ -21,9 +21,10 @@ struct objects_answer {
     struct buffer texts;                /* begins with room for a CLUSPORT_OBJECTS */
 };
 
-/* Each object has at least one byte, so the counts cannot claim more memory than the page has. */
-static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct objects_answer *answer,
-                                    uint32_t *ret_count)
+/* Each part has at least one byte, so the counts cannot claim more memory than the page justifies.
+ * The room for the pointers is taken at once, so that the texts are copied only here. */
+static uint32_t add_page_of_objects(const struct rpc_bytes *table, size_t part_count,
+                                    struct objects_answer *answer, uint32_t *ret_count)
 {
     struct reader in = reader_over(table->data, table->size);
     uint64_t count = 0;
@@ -32,9 +33,10 @@ static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct object
         answer->counts[object_table_order[i]] += of_type;
         count += of_type;
     }
-    if (in.failed || count > reader_left(&in))
+    if (in.failed || count > reader_left(&in) / part_count)
         return ERR_INVALID_DATA;
     *ret_count = (uint32_t)count;
+    buffer_reserve(&answer->texts, reader_left(&in) + (count * part_count + 1) * sizeof(char *));
     return buffer_append(&answer->texts, in.data + in.at, reader_left(&in)) < 0
                ? ERR_NOT_ENOUGH_MEMORY
                : ERR_SUCCESS;
@@ -72,7 +74,7 @@ static uint32_t read_pages_of_objects(struct api_object *cluster,
             (generation != previous || (uint64_t)a.revision != ret->revision))
             return ERR_CAN_NOT_COMPLETE;
         if (error == 0)
-            error = add_page_of_objects(&a.table, ret, &count);
+            error = add_page_of_objects(&a.table, asked.parts.size, ret, &count);
         ret->revision = (uint64_t)a.revision;
         if (error == 0 && a.stale && *a.stale)
             snprintf(ret->stale, sizeof(ret->stale), "%s", a.stale);
@@ -122,8 +124,6 @@ static uint32_t hand_over_objects(const struct object_query *q, struct objects_a
     memcpy(head.szStale, answer->stale, sizeof(head.szStale));
     for (size_t type = 0; type < ARRAY_SIZE(answer->counts); type++)
         head.cObjects += head.cOfType[type] = answer->counts[type];
-    if (head.cObjects > head.cbTexts / q->part_count)
-        return ERR_INVALID_DATA;
     if (buffer_align(b, sizeof(char *)) < 0 ||
         buffer_reserve(b, head.cObjects * q->part_count * sizeof(char *)) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
