@@ -1,106 +1,33 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/expression_text.h"
 #include "model/internal.h"
 
-/* Parses dependency expressions of resources, groups and sets of groups: "[A] and ([B] or [C])".
- * Brackets contain names or ids. Parentheses must separate "and" from "or", and an "or" contains no
- * "and". [MS-CMRP] 3.1.4.2.109 */
+/* Turns dependency expressions into the model's dependencies, and back. */
 
-#define MAX_PARENTHESES 16
-#define MAX_NAME 1024 /* in bytes; no name is longer */
-
-struct expression_parser {
+struct expression_search {
     const struct model *m;
     expression_find *find;
-    const char *at, *end;
-    struct dependencies *out;
 };
 
-static void expression_skip_spaces(struct expression_parser *p)
+static void *find_object_of_term(const void *context, const char *name)
 {
-    while (p->at < p->end && (*p->at == ' ' || *p->at == '\t'))
-        p->at++;
-}
-
-static bool expression_take(struct expression_parser *p, const char *word)
-{
-    const size_t size = strlen(word);
-    expression_skip_spaces(p);
-    if ((size_t)(p->end - p->at) < size || strncasecmp(p->at, word, size) != 0)
-        return false;
-    p->at += size;
-    return true;
-}
-
-/* Parses a name. It may contain brackets, so it ends at the first "]" with which an object of that
- * name exists. */
-static uint32_t expression_parse_name(struct expression_parser *p)
-{
-    const char *begin = p->at, *end = begin;
-    void *found = NULL;
-    while (!found) {
-        end = memchr(end, ']', (size_t)(p->end - end));
-        if (!end || end - begin > MAX_NAME)
-            return end || memchr(begin, ']', (size_t)(p->end - begin)) ? ERR_RESOURCE_NOT_FOUND
-                                                                       : ERR_INVALID_PARAMETER;
-        _cleanup_free_ char *name = strndup(begin, (size_t)(end - begin));
-        if (!name)
-            return ERR_NOT_ENOUGH_MEMORY;
-        found = *name ? p->find(p->m, name) : NULL;
-        end++;
-    }
-    p->at = end;
-    if (list_contains(&p->out->providers, found))
-        return ERR_DEPENDENCY_ALREADY_EXISTS;
-    return list_append(&p->out->providers, found) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
-}
-
-/* Parses one or more parts with the same word between them. */
-static uint32_t expression_parse_parts(struct expression_parser *p, unsigned parentheses,
-                                       bool *ret_has_and)
-{
-    const char *word = NULL;
-    for (;;) {
-        const size_t first = p->out->providers.count;
-        bool has_and = false;
-        uint32_t code = ERR_INVALID_PARAMETER;
-        if (expression_take(p, "["))
-            code = expression_parse_name(p);
-        else if (parentheses < MAX_PARENTHESES && expression_take(p, "("))
-            code = expression_parse_parts(p, parentheses + 1, &has_and);
-        if (code != ERR_SUCCESS)
-            return code;
-        *ret_has_and = *ret_has_and || has_and;
-        if (word && *word == 'o' &&
-            list_append(&p->out->alternatives, p->out->providers.items[first]) < 0)
-            return ERR_NOT_ENOUGH_MEMORY;
-        const char *next = expression_take(p, "and")  ? "and"
-                           : expression_take(p, "or") ? "or"
-                                                      : NULL;
-        if (!next)
-            break;
-        if (word && *word != *next)
-            return ERR_INVALID_PARAMETER;
-        word = next;
-    }
-    if (word && *word == 'o' && *ret_has_and)
-        return ERR_INVALID_PARAMETER;
-    *ret_has_and = *ret_has_and || (word && *word == 'a');
-    return parentheses == 0 || expression_take(p, ")") ? ERR_SUCCESS : ERR_INVALID_PARAMETER;
+    const struct expression_search *s = context;
+    return s->find(s->m, name);
 }
 
 uint32_t expression_read(const struct model *m, expression_find *find, const char *text,
                          size_t size, struct dependencies *ret)
 {
-    if (size == 0) /* `text` may be NULL */
-        return ERR_SUCCESS;
-    struct expression_parser p = {.m = m, .find = find, .at = text, .end = text + size, .out = ret};
-    bool has_and = false;
-    expression_skip_spaces(&p);
-    if (p.at == p.end)
-        return ERR_SUCCESS;
-    uint32_t code = expression_parse_parts(&p, 0, &has_and);
-    expression_skip_spaces(&p);
-    return code == ERR_SUCCESS && p.at < p.end ? ERR_INVALID_PARAMETER : code;
+    _cleanup_(expression_terms_fini) struct expression_terms terms = {};
+    const struct expression_search search = {m, find};
+    const uint32_t code = expression_text_read(text, size, find_object_of_term, &search, &terms);
+    for (size_t i = 0; code == ERR_SUCCESS && i < terms.count; i++) {
+        const struct expression_term *t = &terms.items[i];
+        if (list_append(&ret->providers, t->object) < 0 ||
+            (t->is_alternative && list_append(&ret->alternatives, t->object) < 0))
+            return ERR_NOT_ENOUGH_MEMORY;
+    }
+    return code;
 }
 
 static void *find_resource_for_expression(const struct model *m, const char *name)
