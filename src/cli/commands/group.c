@@ -16,7 +16,7 @@
 #include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
 #include "cli/objects/shown_properties.h"
-#include "cli/options.h"
+#include "cli/objects/verb_arguments.h"
 #include "cli/request_options.h"
 #include "cli/requests/object_verbs.h"
 #include "cli/requests/waiting.h"
@@ -80,16 +80,13 @@ static int keep_existing_group(struct cli *cli, const struct cli_object *o)
 
 static int verb_group_create(struct cli *cli, int argc, char **argv)
 {
-    const char *name;
-    bool forced = false, may_exist = false;
-    const struct option options[] = {{.name = "--force", .is_given = &forced},
-                                     {.name = "--or-update", .is_given = &may_exist},
-                                     {0}};
-    int exit_code = cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "GROUP", &name);
+    struct verb_arguments a;
+    const int exit_code = take_creation_arguments(cli, CLI_GROUP, argc, argv, &a);
     if (exit_code != 0)
         return exit_code;
+    const char *name = a.name;
     _cleanup_object_ struct cli_object existing =
-        may_exist ? cli_object_find(cli->cluster, CLI_GROUP, name) : (struct cli_object){0};
+        a.may_exist ? cli_object_find(cli->cluster, CLI_GROUP, name) : (struct cli_object){0};
     if (existing.handle)
         return keep_existing_group(cli, &existing);
     WCHAR *wide = wide_from_text(name);
@@ -99,7 +96,7 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
         return cli_last_error(cli, "cannot create group", name);
     CloseClusterGroup(group);
     cli->has_changed = true;
-    if (!forced)
+    if (!a.is_forced)
         warn_of_look_alike(cli, CLUSTER_ENUM_GROUP, name);
     return print_done(cli, "created", name);
 }
@@ -183,11 +180,11 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
 
 static int verb_group_delete(struct cli *cli, int argc, char **argv)
 {
-    bool recursive = false;
-    const char *name;
-    const struct option options[] = {{.name = "--recursive", .is_given = &recursive}, {0}};
-    if (cli_take_name(cli, &argc, argv, options, ACCEPT_DASH, "GROUP", &name) != 0)
+    struct verb_arguments a;
+    if (take_group_deletion_arguments(cli, argc, argv, &a) != 0)
         return EXIT_USAGE;
+    const char *name = a.name;
+    const bool recursive = a.is_recursive;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, name);
     if (!o.handle)
         return EXIT_ERROR;
@@ -220,20 +217,14 @@ static void hint_at_private_property(struct cli *cli, HGROUP group, const struct
 
 static int change_group_properties(struct cli *cli, int argc, char **argv, bool unsets)
 {
-    bool unchecked = false;
-    const struct option options[] = {{.name = "--unchecked", .is_given = &unchecked}, {0}};
-    if (cli_take_options(cli, &argc, argv, options, ACCEPT_DASH) != 0)
+    struct verb_arguments a;
+    if (take_setting_arguments(cli, CLI_GROUP, unsets, argc, argv, &a) != 0)
         return EXIT_USAGE;
-    if (argc < 3)
-        return cli_usage(cli, "%s is missing",
-                         argc < 2 ? "GROUP"
-                         : unsets ? "PROPERTY..."
-                                  : "PROPERTY=VALUE...");
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    struct scoped_items given = {.items = argv + 2, .count = argc - 2, .private_count = argc - 2};
-    _cleanup_free_ char *complaint = unchecked ? NULL : sort_group_items(o.group, &given);
+    struct scoped_items given = {.items = a.items, .count = a.count, .private_count = a.count};
+    _cleanup_free_ char *complaint = a.is_unchecked ? NULL : sort_group_items(o.group, &given);
     if (complaint)
         return cli_usage(cli, "%s", complaint);
     const int verdict = preview_scoped_items(cli, &o, &given, unsets);
@@ -259,19 +250,20 @@ static int verb_group_unset(struct cli *cli, int argc, char **argv)
 /* Sets the preferred owners, the most preferred one first. */
 static int verb_group_owners(struct cli *cli, int argc, char **argv)
 {
-    if (take_owners(cli, &argc, argv) != 0)
+    struct verb_arguments a;
+    if (take_owner_arguments(cli, CLI_GROUP, argc, argv, &a) != 0)
         return EXIT_USAGE;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    const int verdict = preview_owners(cli, &o, argc - 2, argv + 2);
+    const int verdict = preview_owners(cli, &o, a.count, a.items);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    _cleanup_(close_named_nodes) HNODE *nodes = open_named_nodes(cli, argc - 2, argv + 2);
+    _cleanup_(close_named_nodes) HNODE *nodes = open_named_nodes(cli, a.count, a.items);
     if (!nodes)
         return EXIT_ERROR;
-    _cleanup_free_ char *names = join_arguments(argc - 2, argv + 2);
-    const DWORD r = SetClusterGroupNodeList(o.group, (DWORD)argc - 2, nodes);
+    _cleanup_free_ char *names = join_arguments(a.count, a.items);
+    const DWORD r = SetClusterGroupNodeList(o.group, (DWORD)a.count, nodes);
     return r == ERROR_SUCCESS ? print_done_as(cli, "has these preferred owners", o.name,
                                               "prefers %s", *names ? names : "no node")
                               : cli_fail(cli, r, "cannot set the owners of '%s'", o.name);
@@ -279,9 +271,9 @@ static int verb_group_owners(struct cli *cli, int argc, char **argv)
 
 static int verb_group_depend(struct cli *cli, int argc, char **argv)
 {
-    bool may_exist = false;
-    const int exit_code = take_dependency(cli, &argc, argv, &may_exist);
-    return exit_code ? exit_code : add_object_dependency(cli, argv, may_exist);
+    struct verb_arguments a;
+    const int exit_code = take_dependency_arguments(cli, CLI_GROUP, argc, argv, &a);
+    return exit_code ? exit_code : add_object_dependency(cli, argv, a.may_exist);
 }
 
 static const struct verb verbs[] = {

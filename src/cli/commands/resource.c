@@ -20,6 +20,7 @@
 #include "cli/objects/resource_details.h"
 #include "cli/objects/shown_properties.h"
 #include "cli/objects/type_definition.h"
+#include "cli/objects/verb_arguments.h"
 #include "cli/options.h"
 #include "cli/request_options.h"
 #include "cli/requests/object_verbs.h"
@@ -55,46 +56,23 @@ static int verb_resource_show(struct cli *cli, int argc, char **argv)
 struct setting {
     struct scoped_items given;
     bool common, unchecked;
-    struct value_list secrets;
 };
 
-/* Appends NAME=VALUE to the arguments for each `--secret NAME`. The removed options have left room
- * in argv. */
-static int read_secrets(struct cli *cli, int *argc, char **argv, const struct setting *s)
+/* Adds NAME=VALUE to the items for each `--secret NAME`. Returns 0 or an exit code. */
+static int take_setting(struct cli *cli, struct verb_arguments *a, struct setting *ret)
 {
-    for (int i = 0; i < s->secrets.count; i++) {
-        const char *name = s->secrets.items[i];
+    for (int i = 0; i < a->secrets.count; i++) {
+        const char *name = a->secrets.items[i];
         char *value = *name && !strchr(name, '=') ? read_hidden_line(name) : NULL;
         if (!value)
             return cli_usage(cli, "--secret NAME takes the value from standard input: '%s'", name);
-        argv[(*argc)++] = join_two(name, "=", value);
+        a->items[a->count++] = join_two(name, "=", value);
         free(value);
     }
+    require_utf8(1, (char *[]){(char *)a->name});
+    require_utf8(a->count, a->items);
+    *ret = (struct setting){{.items = a->items, .count = a->count}, a->is_common, a->is_unchecked};
     return 0;
-}
-
-/* Parses `RESOURCE [--unchecked] [--secret NAME]... NAME=VALUE...` and the options in `more`, which
- * ends with an entry without a name. Returns 0 or an exit code. */
-static int take_setting(struct cli *cli, int *argc, char **argv, const struct option *more,
-                        struct setting *ret)
-{
-    struct option options[10] = {
-        {.name = "--secret",
-         .list = &ret->secrets,
-         .wanted = "the name of a property, and takes its value from standard input"},
-        {.name = "--unchecked", .is_given = &ret->unchecked},
-    };
-    for (int i = 2; more->name; i++)
-        options[i] = *more++;
-    int exit_code = cli_take_options(cli, argc, argv, options, ACCEPT_DASH | ACCEPT_PROPERTIES);
-    if (exit_code == 0 && *argc < 2)
-        exit_code = cli_usage(cli, "RESOURCE is missing");
-    if (exit_code == 0)
-        exit_code = read_secrets(cli, argc, argv, ret);
-    if (exit_code == 0)
-        require_utf8(*argc, argv);
-    ret->given = (struct scoped_items){.items = argv + 2, .count = *argc - 2};
-    return exit_code;
 }
 
 /* Decides which of the given properties are common. `resource` is NULL for a new one. */
@@ -148,12 +126,11 @@ static int change_resource_properties(struct cli *cli, const struct cli_object *
 
 static int verb_resource_set(struct cli *cli, int argc, char **argv)
 {
-    struct setting s = {0};
-    const struct option options[] = {{.name = "--common", .is_given = &s.common}, {0}};
-    int exit_code = take_setting(cli, &argc, argv, options, &s);
-    /* After an option the list may be empty, as in a script with `--common $PROPERTIES`. */
-    if (exit_code == 0 && s.given.count == 0 && !s.common && !s.unchecked)
-        exit_code = cli_usage(cli, "PROPERTY=VALUE is missing");
+    struct verb_arguments a;
+    struct setting s = {};
+    int exit_code = take_setting_arguments(cli, CLI_RESOURCE, false, argc, argv, &a);
+    if (exit_code == 0)
+        exit_code = take_setting(cli, &a, &s);
     if (exit_code != 0)
         return exit_code;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
@@ -175,18 +152,14 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
 
 static int verb_resource_unset(struct cli *cli, int argc, char **argv)
 {
-    bool common = false;
-    const struct option options[] = {{.name = "--common", .is_given = &common}, {0}};
-    int exit_code =
-        cli_take_options(cli, &argc, argv, options, ACCEPT_DASH | ACCEPT_PROPERTY_NAMES);
-    if (exit_code == 0 && argc < 3)
-        exit_code = cli_usage(cli, argc < 2 ? "RESOURCE is missing" : "PROPERTY is missing");
+    struct verb_arguments a;
+    int exit_code = take_setting_arguments(cli, CLI_RESOURCE, true, argc, argv, &a);
     if (exit_code != 0)
         return exit_code;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    struct setting s = {.given = {.items = argv + 2, .count = argc - 2}, .common = common};
+    struct setting s = {.given = {.items = a.items, .count = a.count}, .common = a.is_common};
     char *type = cli_object_text(&o, ClusportPartRealType);
     choose_scopes(cli, &s, type, o.resource);
     free(type);
@@ -309,35 +282,25 @@ static int preview_creation(struct cli *cli, const struct cli_object *group)
 
 static int verb_resource_create(struct cli *cli, int argc, char **argv)
 {
-    const char *group_name = NULL, *type = NULL;
-    bool forced = false, may_exist = false;
-    struct setting s = {0};
-    const struct option options[] = {{.name = "--group", .text = &group_name},
-                                     {.name = "--type", .text = &type},
-                                     {.name = "--force", .is_given = &forced},
-                                     {.name = "--or-update", .is_given = &may_exist},
-                                     {.name = "--common", .is_given = &s.common},
-                                     {0}};
-    int exit_code = take_setting(cli, &argc, argv, options, &s);
+    struct verb_arguments a;
+    struct setting s = {};
+    int exit_code = take_creation_arguments(cli, CLI_RESOURCE, argc, argv, &a);
+    if (exit_code == 0)
+        exit_code = take_setting(cli, &a, &s);
     if (exit_code != 0)
         return exit_code;
-    if (s.common && !s.unchecked) /* the resource would lack its type's required properties */
-        return cli_usage(cli, "--common needs --unchecked here; without either, both kinds of "
-                              "properties are accepted");
-    if (!group_name || !type)
-        return cli_usage(cli, group_name ? "--type is missing" : "--group is missing");
-    const char *name = argv[1];
-    _cleanup_object_ struct cli_object group = cli_object_open(cli, CLI_GROUP, group_name);
+    const char *name = a.name, *type = a.type;
+    _cleanup_object_ struct cli_object group = cli_object_open(cli, CLI_GROUP, a.group);
     if (!group.handle)
         return EXIT_ERROR;
     _cleanup_object_ struct cli_object existing =
-        may_exist ? cli_object_find(cli->cluster, CLI_RESOURCE, name) : (struct cli_object){0};
+        a.may_exist ? cli_object_find(cli->cluster, CLI_RESOURCE, name) : (struct cli_object){0};
     if (existing.handle)
         return update_resource(cli, &existing, &group, type, &s);
     exit_code = check_setting(cli, &s, type, NULL);
     if (exit_code != 0)
         return exit_code;
-    exit_code = s.unchecked ? 0 : require_complete_resource(cli, type, &s, may_exist);
+    exit_code = s.unchecked ? 0 : require_complete_resource(cli, type, &s, a.may_exist);
     if (exit_code != 0)
         return exit_code;
     cli->has_changed = true;
@@ -345,7 +308,7 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     exit_code = create_resource_in(cli, group.group, name, type, &s);
-    if (exit_code == 0 && !forced)
+    if (exit_code == 0 && !a.is_forced)
         warn_of_look_alike(cli, CLUSTER_ENUM_RESOURCE, name);
     return exit_code;
 }
@@ -468,13 +431,13 @@ static bool is_resource(struct cli *cli, const char *name)
 
 static int verb_resource_depend(struct cli *cli, int argc, char **argv)
 {
-    bool may_exist = false;
-    const int exit_code = take_dependency(cli, &argc, argv, &may_exist);
+    struct verb_arguments a;
+    const int exit_code = take_dependency_arguments(cli, CLI_RESOURCE, argc, argv, &a);
     if (exit_code != 0)
         return exit_code;
-    if (strchr("([", argv[2][0]) && argv[2][0] && !is_resource(cli, argv[2]))
+    if (is_dependency_expression(argv[2]) && !is_resource(cli, argv[2]))
         return set_expression(cli, argv);
-    return add_object_dependency(cli, argv, may_exist);
+    return add_object_dependency(cli, argv, a.may_exist);
 }
 
 static int verb_resource_fail(struct cli *cli, int argc, char **argv)
@@ -506,49 +469,14 @@ static int verb_resource_cleanup(struct cli *cli, int argc, char **argv)
                               : cli_fail(cli, r, "cannot clean up the resource");
 }
 
-/* Adds or removes a possible owner. Returns ERROR_SUCCESS also if nothing had to change. */
-static DWORD allow_node(struct cli *cli, HRESOURCE resource, const char *name, bool allowed)
-{
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, name);
-    if (!o.handle)
-        return GetLastError();
-    DWORD r = allowed ? AddClusterResourceNode(resource, o.node)
-                      : RemoveClusterResourceNode(resource, o.node);
-    return r == (allowed ? ERROR_OBJECT_ALREADY_EXISTS : ERROR_CLUSTER_NODE_NOT_FOUND)
-               ? ERROR_SUCCESS
-               : r;
-}
-
-/* Returns whether an argument, which may be a node's id, means the node with this name. */
-static bool is_node_named(struct cli *cli, const char *given, const json_t *name)
-{
-    if (strcasecmp(given, json_string_value(name)) == 0)
-        return true;
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, given);
-    json_auto_t *own = o.handle ? cli_object_part(&o, ClusportPartName) : NULL;
-    return json_equal(own, name);
-}
-
-/* Adds the listed nodes before it removes the others, so that the resource always has a possible
- * owner. Returns an exit code. */
-static int set_possible_owners(struct cli *cli, const struct cli_object *o, const json_t *nodes,
-                               int count, char **owners)
+/* Returns an exit code. */
+static int set_possible_owners(struct cli *cli, const struct cli_object *o, int count,
+                               char **owners)
 {
     const int verdict = preview_owners(cli, o, count, owners);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    DWORD r = ERROR_SUCCESS;
-    for (int k = 0; k < count && r == ERROR_SUCCESS; k++)
-        r = allow_node(cli, o->resource, owners[k], true);
-    /* After an error another call would clear the reason. */
-    for (size_t i = 0; i < json_array_size(nodes) && r == ERROR_SUCCESS; i++) {
-        const json_t *name = json_array_get(nodes, i);
-        bool is_listed = false;
-        for (int k = 0; k < count; k++)
-            is_listed = is_listed || is_node_named(cli, owners[k], name);
-        if (!is_listed)
-            r = allow_node(cli, o->resource, json_string_value(name), false);
-    }
+    const DWORD r = send_possible_owners(cli, o->resource, count, owners);
     if (r != ERROR_SUCCESS)
         return cli_fail(cli, r, "cannot set the possible owners of '%s'", o->name);
     _cleanup_free_ char *names = join_arguments(count, owners);
@@ -557,20 +485,21 @@ static int set_possible_owners(struct cli *cli, const struct cli_object *o, cons
 
 static int verb_resource_owners(struct cli *cli, int argc, char **argv)
 {
-    if (take_owners(cli, &argc, argv) != 0)
+    struct verb_arguments a;
+    if (take_owner_arguments(cli, CLI_RESOURCE, argc, argv, &a) != 0)
         return EXIT_USAGE;
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    if (a.count > 0)
+        return set_possible_owners(cli, &o, a.count, a.items);
     json_auto_t *nodes = read_object_names(cli->cluster, CLUSTER_ENUM_NODE);
     if (!nodes)
         return cli_fail(cli, GetLastError(), "cannot set the possible owners of '%s'", o.name);
-    if (argc > 2)
-        return set_possible_owners(cli, &o, nodes, argc - 2, argv + 2);
     _cleanup_free_ char **all = or_exit(calloc(json_array_size(nodes) + 1, sizeof(*all)));
     for (size_t i = 0; i < json_array_size(nodes); i++)
         all[i] = (char *)json_string_value(json_array_get(nodes, i));
-    return set_possible_owners(cli, &o, nodes, (int)json_array_size(nodes), all);
+    return set_possible_owners(cli, &o, (int)json_array_size(nodes), all);
 }
 
 static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)

@@ -87,21 +87,26 @@ static char *parse_property_pair(const struct property_arguments *a, char *pair,
     return complaint;
 }
 
-int property_arguments_encode(struct cli *cli, struct property_arguments *a)
+char *property_arguments_parse(struct property_arguments *a)
 {
     _cleanup_(property_table_fini) struct property_table table = {};
-    _cleanup_free_ char *complaint = NULL;
+    char *complaint = NULL;
     require_utf8(a->count, a->items);
     for (int i = 0; i < a->count && !complaint; i++)
-        if (a->unsets)
+        if (i < a->unset_count)
             keep_given_property(&table,
                                 &(struct property){.name = a->items[i], .format = PROPERTY_SZ});
         else
             complaint = parse_property_pair(a, a->items[i], &table);
-    if (complaint)
-        return cli_usage(cli, "%s", complaint);
-    a->list = make_property_list(&table, &a->list_size);
-    return 0;
+    if (!complaint)
+        a->list = make_property_list(&table, &a->list_size);
+    return complaint;
+}
+
+int property_arguments_encode(struct cli *cli, struct property_arguments *a)
+{
+    _cleanup_free_ char *complaint = property_arguments_parse(a);
+    return complaint ? cli_usage(cli, "%s", complaint) : 0;
 }
 
 static void hint_at_property(const struct cli *cli, const json_t *formats, const char *given)

@@ -12,12 +12,14 @@ struct property_arguments {
     char **items;
     int count;
     bool are_common;
-    bool unsets;     /* the items are only names, and get their defaults */
+    int unset_count; /* this many of the first items are only names, and get their defaults */
     json_t *formats; /* the answer to a *_FMTS code; a property that it lacks is a text */
     void *list;
     DWORD list_size;
 };
 
+/* Makes a->list. Returns NULL, or a malloc'ed message that may quote a value. */
+char *property_arguments_parse(struct property_arguments *a);
 /* Makes a->list. Returns 0, or an exit code after a message. */
 int property_arguments_encode(struct cli *cli, struct property_arguments *a);
 /* Suggests names for mistyped ones after an error, or warns of suspiciously short times after a

@@ -39,11 +39,11 @@ static DWORD code_for_object(const struct cli_object *o, DWORD resource_code)
 static struct property_arguments items_of_scope(const struct scoped_items *s, bool are_common,
                                                 bool unsets)
 {
+    const int count = are_common ? s->count - s->private_count : s->private_count;
     return (struct property_arguments){.items = s->items + (are_common ? s->private_count : 0),
-                                       .count = are_common ? s->count - s->private_count
-                                                           : s->private_count,
+                                       .count = count,
                                        .are_common = are_common,
-                                       .unsets = unsets};
+                                       .unset_count = unsets ? count : 0};
 }
 
 static int encode_scope(struct cli *cli, const struct cli_object *o, struct property_arguments *a)
@@ -87,7 +87,7 @@ static int send_scope(struct cli *cli, const struct cli_object *o, struct proper
             exit_code = cli_fail(cli, r, "%s", failure);
     }
     /* To unset a mistyped name succeeds, and still deserves a hint. */
-    property_arguments_finish(cli, &a, a.unsets ? EXIT_ERROR : exit_code);
+    property_arguments_finish(cli, &a, a.unset_count > 0 ? EXIT_ERROR : exit_code);
     return exit_code;
 }
 

@@ -10,18 +10,15 @@
 /* Groups and resources share these verbs; cli->command->object_type says which is meant. */
 
 int verb_object_rename(struct cli *cli, int argc, char **argv);
-/* Parses the arguments of `depend`, and leaves the two names in argv[1] and argv[2]. Returns 0 or
- * an exit code. */
-int take_dependency(struct cli *cli, int *argc, char **argv, bool *ret_may_exist);
+/* argv[1] and argv[2] are the two names. */
 int add_object_dependency(struct cli *cli, char **argv, bool may_exist);
 int verb_object_undepend(struct cli *cli, int argc, char **argv);
 int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);
 int verb_group_move(struct cli *cli, int argc, char **argv);
 int verb_resource_restart(struct cli *cli, int argc, char **argv);
-/* Parses the arguments of `owners`. The nodes begin at argv[2], and after --any there are none.
- * Returns 0 or an exit code. */
-int take_owners(struct cli *cli, int *argc, char **argv);
+/* Makes these nodes the possible owners of a resource. Returns a Win32 code. */
+DWORD send_possible_owners(struct cli *cli, HRESOURCE resource, int count, char **owners);
 /* Works as preview_request(), for setting the owners of a group or resource to the nodes in
  * `names`. */
 int preview_owners(struct cli *cli, const struct cli_object *o, int count, char **names);

@@ -18,6 +18,7 @@
  * object per line. */
 
 static bool is_json, never_waits;
+static struct place subject;
 
 void complain_as_json(bool as_json)
 {
@@ -27,6 +28,11 @@ void complain_as_json(bool as_json)
 void complain_without_waiting(void)
 {
     never_waits = true;
+}
+
+void complain_about(struct place place)
+{
+    subject = place;
 }
 
 /* Frees the line. */
@@ -58,6 +64,10 @@ static void print_complaint(const struct cli *cli, const char *key, const char *
                             const char *hint)
 {
     const char *command = cli && cli->command ? cli->command->name : "";
+    _cleanup_free_ char *placed =
+        subject.file ? formatted_text("%s:%u: %s", subject.file, subject.line, text) : NULL;
+    text = placed ? placed : text;
+    hint = placed ? NULL : hint;
     if (is_json) {
         json_t *object = or_exit(json_object());
         set_complaint_text(object, key, text);

@@ -16,6 +16,16 @@ void complain_as_json(bool as_json);
 /* From now on, messages do not wait for a reader that has stalled, and may be dropped. This is for
  * daemons. */
 void complain_without_waiting(void);
+
+/* A line of a file that the user has given. */
+struct place {
+    const char *file;
+    unsigned line;
+};
+#define NO_PLACE ((struct place){})
+/* From now on, messages begin with FILE:LINE, and have no hint about the command line. */
+void complain_about(struct place place);
+
 /* Each of these prints an error and returns the exit code for it. */
 int cli_usage(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
 int cli_bad_argument(const struct cli *cli, const char *argument);
