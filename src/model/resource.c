@@ -78,8 +78,9 @@ static uint32_t check_create_resource(struct model *m, const struct model_comman
 static bool is_created_on_block_device(struct model *m, const struct model_command *in,
                                        const struct creation *c)
 {
-    if (c->private_.size == 0)
-        return text_equal(in->detail, CREATED_ON_BLOCK_DEVICE);
+    if (c->private_.size == 0) /* the detail of a request is the user's own text */
+        return in->actor.reason != REASON_REQUEST &&
+               text_equal(in->detail, CREATED_ON_BLOCK_DEVICE);
     struct resource r = c->draft;
     check_result(m, property_list_decode(c->private_.data, c->private_.size, &r.o.private_));
     const bool is_disk = selects_physical_disk(&r.o);

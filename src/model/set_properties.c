@@ -228,14 +228,19 @@ static uint32_t object_set_properties(struct model *m, const struct model_comman
     }
     if (o->type == OBJECT_RESOURCE)
         resource_compare_with_start((struct resource *)o);
-    if (old_values.count == 0 && new_values.count == 0)
-        return ERR_SUCCESS;
-    object_touch(m, o);
-    model_blank_secrets(o, &old_values);
-    model_blank_secrets(o, &new_values);
-    emit_properties(m, change_property_kind(o->type, scope), o, &old_values, &new_values);
-    if (selects_physical_disk(o) != selected_disk)
+    const bool has_changes = old_values.count > 0 || new_values.count > 0;
+    if (has_changes) {
+        object_touch(m, o);
+        model_blank_secrets(o, &old_values);
+        model_blank_secrets(o, &new_values);
+        emit_properties(m, change_property_kind(o->type, scope), o, &old_values, &new_values);
+    }
+    if (selects_physical_disk(o) != selected_disk) { /* also if an awaited device has not come */
+        object_touch(m, o);
         emit_shown_types(m, o);
+    }
+    if (!has_changes)
+        return ERR_SUCCESS;
     bool runs =
         o->type == OBJECT_RESOURCE && o->state != RESOURCE_OFFLINE && o->state != RESOURCE_FAILED;
     return runs && scope == PROPERTIES_PRIVATE &&

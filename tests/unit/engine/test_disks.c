@@ -89,12 +89,30 @@ static void the_type_follows_the_device_from_the_first_event(void **state)
     expect_disk(f, FILESYSTEM, "0");
 }
 
+static void a_device_that_does_not_come_has_an_event(void **state)
+{
+    struct fixture *f = *state;
+    show(f, "{" NODES "," GROUP("Offline", "1") "}");
+    show(f, "{'resources':[" DISK("Offline", "1") "]}");
+    show_physical_disks(f);
+    STEP(f, 0, CREATE_RESOURCE, .new_id = "n", .parent_id = "g", .name = "new",
+         .type_name = FILESYSTEM, .detail = CREATED_ON_BLOCK_DEVICE);
+    expect_typed_change(f, 0, CHANGE_RESOURCE_ADDED, "Physical Disk");
+    SET(f, 0, SET_PRIVATE_PROPERTIES, RESOURCE, "n", DEFAULT_PROPERTY("device"));
+    expect_typed_change(f, 0, CHANGE_RESOURCE_COMMON_PROPERTY, FILESYSTEM);
+    STEP(f, 0, CREATE_RESOURCE, .new_id = "u", .parent_id = "g", .name = "of a user",
+         .type_name = FILESYSTEM, .detail = CREATED_ON_BLOCK_DEVICE,
+         .actor.reason = REASON_REQUEST);
+    expect_typed_change(f, 0, CHANGE_RESOURCE_ADDED, FILESYSTEM);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_block_devices_are_disks),
         MIRROR_TEST(the_setting_adds_no_disk_again),
         MIRROR_TEST(the_type_follows_the_device_from_the_first_event),
+        MIRROR_TEST(a_device_that_does_not_come_has_an_event),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
