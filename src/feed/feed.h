@@ -40,6 +40,12 @@ void feed_writer_begin_incarnation(struct feed_writer *w);
  * without quorum cannot write to the history. */
 void feed_set_quorum(struct feed_writer *w, bool quorate);
 
+/* These set the proofs below, before the change is published. feed_vouch() is a sign of life, or
+ * revokes the last one and moves the version. */
+void feed_vouch(struct feed_writer *w, bool is_current);
+void feed_move_version(struct feed_writer *w);
+void feed_set_names_revision(struct feed_writer *w, uint64_t revision);
+
 /* The programs of one user wait on a wake word, which is a futex in a file of its own. Every
  * process that can map a futex can also move its waiting threads to another futex (FUTEX_REQUEUE),
  * which the service never wakes. So each user has a different word. */
@@ -69,6 +75,17 @@ int64_t feed_incarnation_began_ns(const struct feed *f);
 bool feed_has_quorum(const struct feed *f);
 /* Counts the losses of quorum. If feed_has_quorum() is true afterwards, they have all ended. */
 uint32_t feed_quorum_losses(const struct feed *f);
+
+/* The proofs tell a reader that the service would give an answer that the reader has. They hold
+ * only if feed_is_vouched_for() was true before: the node is current, and its service has shown
+ * that within FEED_VOUCHED_MS. A frozen service revokes nothing, while the other nodes go on. */
+#define FEED_VOUCHED_MS 10
+bool feed_is_vouched_for(const struct feed *f);
+/* Returns a number that moves with each transaction, even one without a change; 0 if the feed has
+ * no proofs. */
+uint64_t feed_version(const struct feed *f);
+/* Returns a revision from which on each change of a resource has its present id, name and type. */
+uint64_t feed_names_revision(const struct feed *f);
 
 static inline void feed_unrefp(struct feed **f)
 {

@@ -47,6 +47,10 @@ struct feed_page {
     /* The two values below are set before the feed has a reader, and never again. */
     uint64_t incarnation_revision;
     int64_t incarnation_began_ns;
+    /* The proofs of feed.h, which ports do not read. Services up to 1.8.0 leave them 0. */
+    _Alignas(64) _Atomic int64_t vouched_ns; /* by CLOCK_BOOTTIME; 0 if the node is not current */
+    _Atomic uint64_t model_version;
+    _Atomic uint64_t names_revision;
 };
 
 /* Both halves exceed CHANGE_MAX_SIZE, so no record begins with this value. */

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/macro.h"
 #include "feed/feed.h"
 #include "feed/layout.h"
@@ -118,6 +119,24 @@ uint32_t feed_quorum_losses(const struct feed *f)
 bool feed_has_quorum(const struct feed *f)
 {
     return atomic_load_explicit(&f->page->quorum_lost, memory_order_acquire) == 0;
+}
+
+bool feed_is_vouched_for(const struct feed *f)
+{
+    const int64_t vouched_ns = atomic_load_explicit(&f->page->vouched_ns, memory_order_acquire);
+    /* A reader in another time namespace may see a negative age. */
+    const uint64_t age_ns = (uint64_t)clock_now_ns(CLOCK_BOOTTIME) - (uint64_t)vouched_ns;
+    return vouched_ns != 0 && age_ns < FEED_VOUCHED_MS * NS_PER_MS && feed_has_quorum(f);
+}
+
+uint64_t feed_version(const struct feed *f)
+{
+    return atomic_load_explicit(&f->page->model_version, memory_order_acquire);
+}
+
+uint64_t feed_names_revision(const struct feed *f)
+{
+    return atomic_load_explicit(&f->page->names_revision, memory_order_acquire);
 }
 
 static bool is_overrun(const struct feed *f, uint64_t position)

@@ -218,6 +218,24 @@ void feed_set_quorum(struct feed_writer *w, bool quorate)
     signal_all_wake_words(w, feed_bits_of_kind(CHANGE_QUORUM_STATE));
 }
 
+void feed_vouch(struct feed_writer *w, bool is_current)
+{
+    atomic_store_explicit(&w->page->vouched_ns, is_current ? clock_now_ns(CLOCK_BOOTTIME) : 0,
+                          memory_order_release);
+    if (!is_current)
+        feed_move_version(w);
+}
+
+void feed_move_version(struct feed_writer *w)
+{
+    atomic_fetch_add_explicit(&w->page->model_version, 1, memory_order_release);
+}
+
+void feed_set_names_revision(struct feed_writer *w, uint64_t revision)
+{
+    atomic_store_explicit(&w->page->names_revision, revision, memory_order_release);
+}
+
 /* Reserves the space of the next record. From now on the readers of its old content find that they
  * are overrun: invariant (2) of layout.h. */
 static void ring_reserve(struct feed_writer *w, uint64_t size)

@@ -137,8 +137,7 @@ static void reload_after_failure(struct pipeline *p)
         p->options.stopped(p->options.context, r);
         return;
     }
-    model_destroy(p->model);
-    p->model = fresh;
+    pipeline_replace_model(p, fresh);
     p->phase = PHASE_REFUSING;
     p->options.engine.recorded_until_ns = 0;
     schedule_disk_retry(p);
@@ -412,6 +411,7 @@ static void perform_batch_actions(struct pipeline *p, struct batch *b)
 static void batch_is_durable(struct pipeline *p, struct batch *b)
 {
     if (b->rows.changes.size > 0) {
+        pipeline_vouch(p);
         feed_publish(p->writer, b->rows.changes.data, b->rows.changes.size);
         p->options.published(p->options.context);
     }
@@ -481,6 +481,7 @@ static int submit_batch(sd_event_source *source, void *context)
     (void)source;
     struct pipeline *p = context;
     pipeline_send_sync(p);
+    pipeline_vouch(p);
     if (!may_commit(p))
         return 0;
     if (needs_commit(p)) {
@@ -505,10 +506,11 @@ static int submit_batch(sd_event_source *source, void *context)
 static void on_engine_store(void *context, struct model_output *out, struct engine_action *actions)
 {
     struct pipeline *p = context;
-    if (p->forming && model_cluster(p->forming)) {
-        model_destroy(p->model);
-        p->model = TAKE_PTR(p->forming);
-    }
+    if (p->forming && model_cluster(p->forming))
+        pipeline_replace_model(p, TAKE_PTR(p->forming));
+    for (size_t i = 0; i < out->stored_count; i++)
+        pipeline_prove_row(p, out->stored[i].type, out->stored[i].key);
+    pipeline_prove_changes(p, &out->changes);
     if (is_failing(p)) { /* the next engine starts from the durable state */
         engine_actions_free(actions);
     } else if (batch_add(&p->open, out, actions) < 0) {

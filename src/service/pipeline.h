@@ -117,6 +117,8 @@ bool pipeline_knows_states(const struct pipeline *p);
 const char *pipeline_feed_obstacle(struct pipeline *p);
 /* Returns whether a snapshot would have the present states, as far as this node knows. */
 bool pipeline_has_present_states(const struct pipeline *p);
+/* Gives the feed's readers a sign of life if this node is current, and otherwise revokes it. */
+void pipeline_vouch(struct pipeline *p);
 /* Returns why the model may have only the last known states, as a reason of "port.stale", or "". A
  * sync ends "behind". */
 const char *pipeline_stale_reason(struct pipeline *p);

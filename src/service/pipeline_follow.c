@@ -27,8 +27,8 @@ static int make_empty_model(struct pipeline *p)
     struct model *m = model_create();
     if (!m)
         return -ENOMEM;
-    model_destroy(p->model);
-    p->model = p->options.engine.model = m;
+    pipeline_replace_model(p, m);
+    p->options.engine.model = m;
     return 0;
 }
 
@@ -49,6 +49,14 @@ void pipeline_committed(void *context, const struct journal_batch *b)
         r = model_follow(p->model, rows, b->row_count,
                          has_changes ? b->last_revision : model_revision(p->model),
                          has_changes ? time_of_last_change(&b->changes) : model_time(p->model));
+    if (r == 0) {
+        for (size_t i = 0; i < b->row_count; i++)
+            pipeline_prove_row(p, rows[i].type, rows[i].key);
+        pipeline_prove_changes(p, &b->changes);
+    } else {
+        p->is_stale = true; /* the model may be half changed, and proves nothing */
+    }
+    pipeline_vouch(p);
     if (has_changes) {
         feed_publish(p->writer, b->changes.data, b->changes.size);
         p->options.published(p->options.context);
@@ -98,8 +106,7 @@ void pipeline_follow_journal(struct pipeline *p)
     _cleanup_free_ char *damage = NULL;
     int r = load_model(p->journal, &fresh, &damage);
     if (r == 0) {
-        model_destroy(p->model);
-        p->model = fresh;
+        pipeline_replace_model(p, fresh);
         p->options.engine.model = fresh;
         if (!model_cluster(fresh))
             r = pipeline_make_provisional_model(p);

@@ -9,8 +9,8 @@
 /* The files of the pipeline share these declarations. pipeline.c carries out requests and commits
  * their changes, pipeline_follow.c takes the commits of another node, and pipeline_quorum.c knows
  * whether this node has the present state of the cluster. pipeline_readers.c ends the reservations
- * of readers, pipeline_query.c answers questions, and pipeline_life.c opens and closes the
- * parts. */
+ * of readers, pipeline_query.c answers questions, pipeline_proof.c keeps the feed's proofs, and
+ * pipeline_life.c opens and closes the parts. */
 
 /*                out of memory, or a commit fails
  *   RUNNING ───────────────────────────────────────► FAILED    the model is wrong
@@ -94,6 +94,13 @@ struct pipeline {
     struct pipeline_wait *next_syncing; /* the waits for the next sync */
     struct replication_request sync;
 
+    /* pipeline_proof.c */
+    struct {
+        struct map *told; /* id → what the events that still count have told; NULL if none do */
+        uint64_t told_revision;    /* no later event has been compared */
+        bool shows_physical_disks; /* as it was for `told` */
+    } proof;
+
     /* pipeline_readers.c */
     struct reservations reservations;
     sd_event_source *reservation_timer;
@@ -118,6 +125,14 @@ void pipeline_follow_journal(struct pipeline *p);
 /* These implement replication_host.lead and replication_host.committed. */
 void pipeline_lead(void *context, bool leads);
 void pipeline_committed(void *context, const struct journal_batch *b);
+
+/* pipeline_proof.c */
+void pipeline_begin_proofs(struct pipeline *p); /* nothing earlier is proven any more */
+void pipeline_replace_model(struct pipeline *p, struct model *fresh);
+/* These must follow each transaction of the model: first for each row, then for its changes. */
+void pipeline_prove_row(struct pipeline *p, enum object_type type, const char *key);
+void pipeline_prove_changes(struct pipeline *p, const struct buffer *changes);
+void pipeline_forget_told(struct pipeline *p);
 
 /* pipeline_readers.c */
 int pipeline_attach_reservations(struct pipeline *p);

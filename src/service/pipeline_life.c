@@ -42,7 +42,10 @@ static int pipeline_open_journal(struct pipeline *p, char **ret_error)
 static int pipeline_open_feed(struct pipeline *p)
 {
     feed_writer_begin_incarnation(p->writer);
-    return feed_open(feed_writer_fd(p->writer), -1, &p->feed);
+    const int r = feed_open(feed_writer_fd(p->writer), -1, &p->feed);
+    if (r == 0)
+        pipeline_begin_proofs(p);
+    return r;
 }
 
 static int open_replication(struct pipeline *p, char **ret_error)
@@ -144,6 +147,7 @@ void pipeline_destroy(struct pipeline *p)
     sd_event_source_disable_unref(p->reservation_timer);
     reservations_fini(&p->reservations);
     map_destroy(p->fenced_nodes);
+    pipeline_forget_told(p);
     feed_unref(p->feed);
     feed_writer_destroy(p->writer);
     journal_close(p->journal);

@@ -272,6 +272,7 @@ static void test_closed_handles_leave_no_context_in_the_service(void **state)
 {
     contexts = 0;
     HNODE node = OpenClusterNode(cluster, L"node1");
+    assert_int_equal(ResumeClusterNode(node), ERROR_CLUSTER_NODE_NOT_PAUSED);
     assert_int_equal(contexts, 1);
     assert_true(CloseClusterNode(node));
     use_all_kinds_of_handles();
