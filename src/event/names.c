@@ -4,6 +4,7 @@
 #include <errno.h>
 
 #include "base/map.h"
+#include "change/former.h"
 #include "event/event.h"
 
 void event_names_fini(struct event_names *t)
@@ -21,12 +22,6 @@ void event_names_fini(struct event_names *t)
 static bool has_names_of(const struct event_names *t, enum object_type type)
 {
     return t->types & 1u << type;
-}
-
-static bool deletes_named_object(enum change_kind kind)
-{
-    return kind == CHANGE_NODE_DELETED || kind == CHANGE_GROUP_DELETED ||
-           kind == CHANGE_RESOURCE_DELETED;
 }
 
 bool event_names_need_kind(const struct event_names *t, enum change_kind kind)
@@ -120,7 +115,7 @@ int event_names_learn(struct event_names *t, const struct change *c)
         event_is_report(c->kind))
         return 0;
     int r = event_names_set(t, c->object_id, c->name);
-    if (r == 0 && t->learned && deletes_named_object(c->kind))
+    if (r == 0 && t->learned && change_kind_deletes_named(c->kind))
         r = buffer_append(&t->deleted, c->object_id, strlen(c->object_id) + 1);
     t->deleted.failed = false; /* the caller may try again */
     return r;

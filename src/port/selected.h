@@ -2,6 +2,7 @@
 #ifndef PORT_SELECTED_H
 #define PORT_SELECTED_H
 
+#include "change/former.h"
 #include "change/selection.h"
 #include "port/port.h"
 
@@ -22,21 +23,11 @@ void selected_destroy(struct selected *s); /* accepts NULL */
 void selected_add_kinds(const struct selected *s, uint64_t *kinds);
 /* Adds the kinds that give a group its name, or take it. */
 void selected_add_group_kinds(uint64_t *kinds);
-/* Returns whether changes of this kind include renames. */
-bool selected_may_rename(enum change_kind kind);
 /* Selects the group until its rename, if it has a selected name or id. Returns 0 or -ENOMEM. */
 int selected_offer_group(struct selected *s, const char *id, const char *name);
 void selected_forget_groups(struct selected *s);
 /* Returns whether the object of a record is selected now. */
 bool selected_has(const struct selected *s, const struct change *c);
-
-/* This is a change's object as it was before. It owns `texts`, and borrows the others. */
-struct former_object {
-    const char *name, *group_id, *type_name;
-    char *texts[2];
-};
-int former_object_init(struct former_object *f, const struct change *c); /* 0 or -errno */
-void former_object_fini(struct former_object *f);
 
 /* Takes in the next change, which it must see only once. Returns a port_verdict, or -ENOMEM. */
 int selected_judge(struct selected *s, const struct change *c, const struct former_object *former);

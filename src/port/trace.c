@@ -72,7 +72,7 @@ static int keep_former_name(struct port_trace *t, const void *record, size_t siz
         r = former_object_init(&former, &c);
     if (r < 0) /* the port will report an unreadable record as lost */
         return r == -ENOMEM ? r : 0;
-    if (selected_may_rename(c.kind) && former.name == c.name)
+    if (change_kind_may_rename(c.kind) && former.name == c.name)
         return 0;
     t->names.failed = false; /* this may be another attempt */
     return change_encode(&(struct change){.kind = c.kind,
