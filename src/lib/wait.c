@@ -11,10 +11,11 @@
 #include "lib/session_internal.h"
 
 /* ClusportWait() reads the service's answer about one object, and again after each of its events.
- * Some answers change without an event, such as the end of a check. */
+ * Some answers change without one: at the end of a check, or with a provider's state. */
 
 #define READ_AGAIN_MS 1000
 #define READ_UNCONFIRMED_MS 100
+#define READ_FOR_OTHERS_MS 100 /* shortest pause that only events of other objects end */
 /* On Pacemaker a restart is a request for offline and then one for online, also by other tools. So
  * only an opposite request that lasts this long counts. */
 #define OPPOSITION_MS 1000
@@ -161,15 +162,25 @@ static bool is_passing_outage(const struct object_wait *w, uint32_t error)
              error == ERR_TIMEOUT || (error == ERR_ACCESS_DENIED && w->cluster->session->remote)));
 }
 
-static bool has_awaited_state(const struct object_wait *w, const CLUSPORT_NOTIFICATION *n)
+static bool has_awaited_id(const struct object_wait *w, const CLUSPORT_NOTIFICATION *n)
 {
-    if (!w->id || !w->state || (w->is_unconfirmed && follows_request(w->asked)) ||
-        strcasecmp(object_state_name(w->asked->dwType, n->dwNewState), w->state) != 0)
-        return false;
     size_t i = 0;
     while (w->id[i] && (WCHAR)w->id[i] == n->pszObjectId[i])
         i++;
     return !w->id[i] && !n->pszObjectId[i];
+}
+
+static bool has_awaited_state(const struct object_wait *w, const CLUSPORT_NOTIFICATION *n)
+{
+    return w->id && w->state && !(w->is_unconfirmed && follows_request(w->asked)) &&
+           strcasecmp(object_state_name(w->asked->dwType, n->dwNewState), w->state) == 0 &&
+           has_awaited_id(w, n);
+}
+
+static bool is_of_other_object(const struct object_wait *w, const CLUSPORT_NOTIFICATION *n)
+{
+    return w->id && strcmp(n->pszObject, object_type_name(w->asked->dwType)) == 0 &&
+           !has_awaited_id(w, n);
 }
 
 static DWORD milliseconds_until(int64_t end_ms)
@@ -179,8 +190,9 @@ static DWORD milliseconds_until(int64_t end_ms)
 }
 
 /* Waits for an event, and takes those that follow at once. The awaited state counts even if it has
- * ended by the next read. */
-static uint32_t pause_wait(struct object_wait *w, uint32_t status, int64_t end_ms)
+ * ended by the next read. *ret_concerns is set unless all were of other objects. */
+static uint32_t take_wait_events(struct object_wait *w, uint32_t status, int64_t end_ms,
+                                 bool *ret_concerns)
 {
     const CLUSPORT_PROGRESS progress = {.cbSize = sizeof(progress),
                                         .dwStatus = status,
@@ -196,9 +208,21 @@ static uint32_t pause_wait(struct object_wait *w, uint32_t status, int64_t end_m
         if (error != 0)
             return error == WAIT_TIMEOUT ? ERR_SUCCESS : error;
         w->has_seen_state = has_awaited_state(w, n);
+        *ret_concerns |= !is_of_other_object(w, n);
         ClusportFreeNotification(n);
     }
     return ERR_SUCCESS;
+}
+
+/* A read after each event would make every change of a busy cluster cost a call for each wait. */
+static uint32_t pause_wait(struct object_wait *w, uint32_t status, int64_t end_ms)
+{
+    const int64_t soon_ms = MIN(end_ms, clock_now_ms(CLOCK_MONOTONIC) + READ_FOR_OTHERS_MS);
+    bool concerns = false;
+    uint32_t error = take_wait_events(w, status, end_ms, &concerns);
+    while (error == 0 && !concerns && milliseconds_until(soon_ms) > 0)
+        error = take_wait_events(w, status, soon_ms, &concerns);
+    return error;
 }
 
 /* The first read needs no port, and is often the last. */

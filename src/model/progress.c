@@ -13,8 +13,8 @@
 struct progress_search {
     const struct model *m;
     uint32_t leader;
-    struct pointer_list visited; /* many paths may lead to one provider */
-    struct map *lost; /* by the id of a visited object, the resource that keeps it down */
+    struct map *visited; /* has ids as keys, because many paths may lead to one provider */
+    struct map *lost;    /* by the id of a visited object, the resource that keeps it down */
 };
 
 /* Only the leader that has marked a resource as settling ends that. Its successor marks it anew,
@@ -99,7 +99,7 @@ static const struct resource *find_blocker_of_group(struct progress_search *s,
 static const struct resource *find_blocker(struct progress_search *s, const struct object *o)
 {
     const struct resource *found = map_get(s->lost, o->id);
-    if (found || list_contains(&s->visited, o) || list_append_once(&s->visited, (void *)o) < 0)
+    if (found || map_put(s->visited, o->id, s) < 0)
         return found;
     found = o->type == OBJECT_GROUP ? find_blocker_of_group(s, (const struct group *)o)
                                     : find_blocker_of_resource(s, (const struct resource *)o);
@@ -191,9 +191,10 @@ static char *judge_progress(struct progress_search *s, const struct object *o, b
 char *progress_describe(const struct model *m, const struct object *o, bool to_online,
                         uint32_t leader)
 {
-    struct progress_search s = {.m = m, .leader = leader, .lost = map_create()};
-    char *text = s.lost ? judge_progress(&s, o, to_online) : NULL;
-    list_fini(&s.visited);
+    struct progress_search s = {
+        .m = m, .leader = leader, .visited = map_create(), .lost = map_create()};
+    char *text = s.visited && s.lost ? judge_progress(&s, o, to_online) : NULL;
+    map_destroy(s.visited);
     map_destroy(s.lost);
     return text;
 }
