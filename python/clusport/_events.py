@@ -125,7 +125,7 @@ def _define_field(name: str) -> None:
 for _name in _COLUMNS:
     _define_field(_name)
 
-_BYTES_KEY = b'{"\\u0000":'
+_BYTES_KEY = '{"\\u0000":'
 _parse = json.JSONDecoder().raw_decode
 _parse_with_bytes = json.JSONDecoder(object_hook=lambda o: bytes.fromhex(o["\0"]) if "\0" in o else o).raw_decode
 _CONVERSIONS: dict[str, Callable[[Any], Any]] = {
@@ -139,21 +139,26 @@ class Table(dict[str, list[Any]]):
     """The events of one call to the library, as a column for each field. A column is parsed when
     it is first used, because all of them would cost several times as much as the call."""
 
-    def __init__(self, lines: list[bytes], count: int, end: Optional[Position]) -> None:
-        self._lines, self._count = lines, count
+    __slots__ = "_lines", "_count", "end", "is_notice"
+
+    def __init__(self, data: bytes, count: int, end: Optional[Position]) -> None:
+        self._lines, self._count = data.split(b"\n"), count
         self.end = end  # the position after the last event
+        self.is_notice = data.startswith(b'["port.')
 
     def __missing__(self, name: str) -> list[Any]:
-        line = self._lines[_COLUMNS[name]]
-        cells = (_parse_with_bytes if _BYTES_KEY in line else _parse)(line.decode())[0]
+        line = self._lines[_COLUMNS[name]].decode()
+        cells = (_parse_with_bytes if _BYTES_KEY in line else _parse)(line)[0]
         return self.setdefault(name, list(map(_CONVERSIONS[name], cells)) if name in _CONVERSIONS else cells)
 
-    def is_notice(self) -> bool:
-        return self._lines[0].startswith(b'["port.')
-
     def events(self) -> list[Event]:
-        """The loops are those of map(), which are faster than Python's."""
+        """The loops are those of map(), which are faster than Python's but slow to start."""
         create: Callable[[Any], Event] = object.__new__
+        if self._count == 1:
+            event = create(Event)
+            _set_table(event, self)
+            _set_row(event, 0)
+            return [event]
         events = list(map(create, repeat(Event, self._count)))
         deque(map(_set_table, events, repeat(self)), maxlen=0)
         deque(map(_set_row, events, range(self._count)), maxlen=0)

@@ -82,6 +82,7 @@ class ReaderWatch(Watch):
 
     def _take(self, count: int) -> list[Event]:
         events = super()._take(count)
+        self._may_wait_first = False
         self._owes_batch = self._owes_batch and not any(event.turn for event in events)
         return events
 

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import itertools
 import struct
 from collections.abc import Iterator, Mapping
@@ -92,7 +93,8 @@ def read_listed_properties(listed: Iterator[str]) -> dict[str, Value]:
     return properties
 
 
-def read_formats(data: bytes) -> dict[str, int]:
+@functools.lru_cache(maxsize=8)  # parsing costs as much as a change, and few lists exist
+def read_formats(data: bytes) -> Mapping[str, int]:
     """Returns the format of each property, by its name in lower case."""
     formats = {}
     for name, value in read_properties(data).items():

@@ -55,6 +55,8 @@ _FETCH_COUNT = 500  # an event that the program keeps holds on to the others of 
 _QUICK_TIME = 0.005  # seconds for which fetched events are returned without a look at the port
 _LONGEST_WAIT = 86400  # seconds; poll() takes no more than 24 days
 
+_Answer = POINTER(_api.Events)
+_new_tuple: Any = tuple.__new__  # Position() costs as much as a call to the library
 _watches: weakref.WeakSet[Watch] = weakref.WeakSet()
 
 
@@ -82,12 +84,13 @@ class Watch(Iterator[Event]):
         self._port_fd: tuple[int, ...] = ()  # a copy, because the library closes its own in a forked child
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
-        self._answer, self._asked = POINTER(_api.Events)(), 0  # it outlasts an interrupted _fetch()
+        self._answer, self._asked = _Answer(), 0  # it outlasts an interrupted _fetch()
         self._fetched: deque[Event] = deque()  # the program has not got these yet
         self._first_fetch = self._last_fetch = 0.0  # when the first and the last of them came
         self._awaits_snapshot = False  # the program has not got all of it, even if it is empty
         self._has_notice = False  # one of them is about the port
         self._quick_until = 0.0
+        self._may_wait_first = False  # the position is known without another call to the port
         self._port_position: Optional[Position] = None  # it is behind the fetched events
         self._position: Optional[Position] = None  # the program's, unless it has got an event since
         self._got: Optional[Event] = None  # the last such event
@@ -165,7 +168,9 @@ class Watch(Iterator[Event]):
             self._unsaved = None
 
     def _save_handled(self) -> None:
-        self.save()
+        if self._file:
+            self.save()
+        self._unsaved = None
 
     def close(self) -> None:
         """Ends all loops over the events, also in other threads. It may be called from anywhere, and repeatedly."""
@@ -223,9 +228,9 @@ class Watch(Iterator[Event]):
                 self._reader.release()
 
     @contextmanager
-    def _reading(self, blocking: bool = True) -> Iterator[None]:
+    def _reading_at_once(self) -> Iterator[None]:
         reader = self._reader  # a fork replaces it
-        if not reader.acquire(blocking):
+        if not reader.acquire(blocking=False):
             if not self._closed:  # otherwise close() holds the lock for a moment
                 raise RuntimeError("another task or thread waits for these events")
             yield
@@ -244,27 +249,26 @@ class Watch(Iterator[Event]):
         answer = self._answer
         if not answer:
             self._asked = 0 if only_urgent else count
-            code = lib.ClusportGetEvents(self._port, 0, self._asked, byref(answer))
-            if check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT):
+            code = lib.ClusportGetEvents(self._port, 0, self._asked, answer)
+            if code and check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT):
                 return False
-        found = answer.contents
-        if found.history:
-            self._port_position = Position(found.revision, found.history.decode())
-        lines = string_at(found.data, found.data_size).split(b"\n")
-        table = Table(lines, found.count, self._port_position if self._asked else self.position)
+        found = answer[0]
+        if history := found.history:
+            self._port_position = _new_tuple(Position, (found.revision, history.decode()))
+        table = Table(string_at(found.data, found.data_size), found.count,
+                      self._port_position if self._asked else self.position)
         self._last_fetch = monotonic()
         if not self._fetched:
             self._first_fetch, self._has_notice = self._last_fetch, False
-        self._has_notice |= table.is_notice()
-        events = table.events()
-        self._add_fetched(events, not self._asked)
+        self._has_notice |= table.is_notice
+        self._add_fetched(table.events(), not self._asked)
         lib.LocalFree(answer)
         return True
 
     def _add_fetched(self, events: list[Event], is_urgent: bool) -> None:
         """Takes the events, and marks the answer as used up."""
         add = self._fetched.extendleft if is_urgent else self._fetched.extend
-        self._answer = POINTER(_api.Events)()
+        self._answer = _Answer()
         add(events)
 
     def _fetch_first(self, is_for_batch: bool) -> bool:
@@ -275,7 +279,9 @@ class Watch(Iterator[Event]):
         """Hands fetched events to the program."""
         events: list[Event] = []
         try:
-            if not self._closed:
+            if count == 1 and not self._closed:
+                events.append(self._fetched.popleft())
+            elif not self._closed:
                 events.extend(starmap(self._fetched.popleft, repeat((), count)))
         except IndexError:  # another thread has taken the rest
             pass
@@ -288,11 +294,12 @@ class Watch(Iterator[Event]):
             self._awaits_snapshot = False
         if not (self._file or self._asks_for_currency or self._awaits_snapshot):  # these need work for each event
             self._quick_until = monotonic() + _QUICK_TIME
+            self._may_wait_first = not self._has_notice
         return events
 
     def _take_quickly(self) -> Optional[Event]:
         """Hands one more event to a program that has just got one, without a lock or a call."""
-        if monotonic() < self._quick_until:
+        if self._fetched and monotonic() < self._quick_until:
             try:
                 self._got = event = self._fetched.popleft()
                 return event
@@ -321,8 +328,13 @@ class Watch(Iterator[Event]):
         while not self._closed:
             self._check_process()
             self._save_handled()
+            waits_first, self._may_wait_first = self._may_wait_first, False
             if self._fetched:
                 self._fetch(only_urgent=True)
+            elif waits_first and (timeout is None or timeout > 0):
+                # The last call has most likely emptied the port. If not, this ends at once.
+                yield min(timeout or _LONGEST_WAIT, _LONGEST_WAIT)
+                continue
             if self._fetched or self._fetch_first(taken is None):
                 if taken is not None:
                     taken += self._take(1)
@@ -364,20 +376,24 @@ class Watch(Iterator[Event]):
 
     def _wait(self, times: Iterator[float]) -> None:
         """The wait is here and not in the library, so that Python handles signals at once. gevent
-        has a cooperative poll(), but no epoll()."""
-        for seconds in times:
-            poll = select.poll()
-            for fd in self._awaited:
-                poll.register(fd, select.POLLIN)
-            poll.poll(seconds * 1000)
+        has a cooperative poll(), which belongs to one thread, and no epoll()."""
+        try:
+            with self._reader:
+                for seconds in times:
+                    poll = select.poll()
+                    for fd in self._awaited:
+                        poll.register(fd, select.POLLIN)
+                    poll.poll(seconds * 1000)
+        finally:
+            if self._closed:
+                self._release()
 
     def next(self, timeout: Optional[float] = None) -> Optional[Event]:
         """Returns the next event, or None after `timeout` seconds or after close(). Stored events never time out."""
         if event := self._take_quickly():
             return event
         taken: list[Event] = []
-        with self._reading():
-            self._wait(self._waits_for_event(timeout, taken))
+        self._wait(self._waits_for_event(timeout, taken))
         return taken[0] if taken else None
 
     def batches(self) -> Iterator[list[Event]]:
@@ -385,10 +401,14 @@ class Watch(Iterator[Event]):
         an event, at the latest 2 seconds after its first one, and with an event "port.*". The
         initial events are in one batch, which is empty if there are none. A batch counts as handled
         when the program asks for the next one or calls save()."""
+        def waits_for_batch(taken: list[Optional[list[Event]]]) -> Iterator[float]:
+            yield from self._waits_for_burst()
+            taken.append(self._take_batch())
+
         def next_batch() -> Optional[list[Event]]:
-            with self._reading():
-                self._wait(self._waits_for_burst())
-                return self._take_batch()
+            taken: list[Optional[list[Event]]] = []
+            self._wait(waits_for_batch(taken))
+            return taken[0]
 
         return iter(next_batch, None)
 
@@ -462,7 +482,7 @@ class AsyncWatch(AsyncIterator[Event]):
             return event
         await asyncio.sleep(0)  # other tasks have their turn, however many events there are
         taken: list[Event] = []
-        with self._events._reading(blocking=False):
+        with self._events._reading_at_once():
             await self._wait(self._events._waits_for_event(timeout, taken))
         return taken[0] if taken else None
 
@@ -493,7 +513,7 @@ class _AsyncBatches(AsyncIterator[list[Event]]):
     async def __anext__(self) -> list[Event]:
         events = self._watch._events
         await asyncio.sleep(0)
-        with events._reading(blocking=False):
+        with events._reading_at_once():
             await self._watch._wait(events._waits_for_burst())
             batch = events._take_batch()
         if batch is None:

@@ -99,6 +99,15 @@ class Batches(CliTest):
         events.close()
         self.assertEqual((list(events), events.position.revision), ([], first.revision))
 
+    def test_a_timeout_right_after_an_event_passes_the_skipped_changes(self):
+        events = self.watch()
+        for number, timeout in enumerate((0, 0.01, -1)):
+            self.change(number)
+            self.assertEqual(values([next(events)]), [number])
+            self.cluster.create_group(f"skipped{number}")
+            self.assertIsNone(events.next(timeout))
+            self.assertEqual(events.position.revision, self.cluster.status().revision)
+
     def test_a_loop_goes_on_if_another_thread_takes_its_event(self):
         def fetch(only_urgent=False):
             has_fetched = real(only_urgent)
