@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 
 import interfaces_meter as meter
+from interfaces_live import rows_of_live_events, rows_of_writes
 from interfaces_rows import LINEAR, Row, rows_of_all_objects, rows_of_events, rows_of_one_object
 from interfaces_sides import SHAPES, Cluster, Pacemaker, Peers, Shape, SingleMachine
 
@@ -31,6 +32,8 @@ def make_rows(stack: ExitStack, build: str, size: int, shape_name: str) -> Itera
     yield from rows_of_all_objects(cluster, peers)
     yield from rows_of_one_object(cluster, peers)
     yield from rows_of_events(cluster, peers, count)
+    yield from rows_of_live_events(cluster, peers)
+    yield from rows_of_writes(cluster, peers)
     if shape_name == "usual":
         daemons = SingleMachine(stack, build, size // 10, Shape(agent="daemon"))
         yield Row("the start beside a tenth as many daemons", daemons.restart, None, LINEAR)

@@ -6,6 +6,7 @@ import os
 import re
 import signal
 import socket
+import statistics
 import subprocess
 import time
 from collections.abc import Callable, Sequence
@@ -14,6 +15,7 @@ from typing import Optional
 
 PYTHON = "/usr/bin/python3"  # it has Debian's redis-py
 LIMIT_S = 600
+LIVE_EVENTS = 300
 
 Measure = Callable[[], float]  # one run, in seconds
 Check = Callable[[str], bool]
@@ -78,6 +80,50 @@ def command(argv: Sequence[str], pids: Sequence[int], is_complete: Check, end_af
         if not is_complete(output):
             raise SystemExit(f"{' '.join(argv)}: the answer is incomplete:\n{output[-500:]}")
         return seconds
+    return measure
+
+
+def run_to_success(argv: Sequence[str], pids: Sequence[int]) -> float:
+    """Returns the seconds of a command whose exit code is its answer."""
+    before = cpu_seconds(pids)
+    with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL) as client:
+        _, client.returncode, usage = os.wait4(client.pid, 0)
+    if client.returncode != 0:
+        raise SystemExit(f"{' '.join(argv)} has failed")
+    return usage.ru_utime + usage.ru_stime + cpu_seconds(pids) - before
+
+
+def deliveries(reader: Sequence[str], ready: bytes, pids: Sequence[int],
+               write: Callable[[str, bool], None],
+               shown: Callable[[str], bytes] = str.encode) -> Measure:
+    """Measures what a waiting reader adds to a write, in itself and in the servers. The next write
+    comes when the reader has printed what `shown` returns, and all are idle again. Each write is
+    compared with a following one that is not watched, because the machine's speed varies."""
+    def median_cost(pids: Sequence[int], await_word: Callable[[bytes], None]) -> float:
+        def cost(is_watched: bool) -> float:
+            before, mark = cpu_seconds(pids), f"mark{time.time_ns()}"
+            write(mark, is_watched)
+            if is_watched:
+                await_word(shown(mark))
+            time.sleep(0.002)
+            return cpu_seconds(pids) - before
+        return float(statistics.median(cost(True) - cost(False) for _ in range(LIVE_EVENTS)))
+
+    def measure() -> float:
+        alone = median_cost(pids, lambda _: None)
+        with subprocess.Popen(reader, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as client:
+            def await_word(word: bytes) -> None:
+                assert client.stdout
+                output = b""
+                while word not in output:
+                    if not (chunk := os.read(client.stdout.fileno(), 1 << 16)):
+                        raise SystemExit(f"{' '.join(reader)} has ended before {word!r}")
+                    output += chunk
+            try:
+                await_word(ready)
+                return LIVE_EVENTS * (median_cost([*pids, client.pid], await_word) - alone)
+            finally:
+                client.kill()
     return measure
 
 

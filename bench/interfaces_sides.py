@@ -192,6 +192,7 @@ class Peers:
         objects = {cluster.resource(i): json.dumps({**identify(i), "state": "Online", "detail": ""}, ensure_ascii=False) for i in range(size)}
         events = [{"revision": i + 1, "time": "2027-01-05T06:00:00.123456789Z", "kind": "resource.state", **identify(i % size),
                    "old": "OnlinePending", "new": "Online", "reason": "request", "program": "python3"} for i in range(event_count)]
+        self.event = {name: str(value) for name, value in events[0].items()}
         self.fill_etcd([(f"/r/{name}", value) for name, value in objects.items()] +
                        [(f"/e/{i:09}", json.dumps(event, ensure_ascii=False)) for i, event in enumerate(events)])
         self.fill_redis([["HSET", "r", name, value] for name, value in objects.items()] +
