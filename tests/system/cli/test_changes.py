@@ -68,12 +68,14 @@ class Changes(CliTest):
         self.assertEqual(self.head(), waits)
         self.assertEqual(self.done("resource", "set", "app", "CommandLine=sleep 1001", "RestartThreshold=9"), "app set\n")
         self.assertEqual(self.head(), fine)
-        self.done("resource", "set", "app", "--unchecked", "Own=1", "StopSignal=HUP")
+        self.done("resource", "set", "app", "--unchecked", "Own=1", "StopSignal=HUP", "StopMode=main")
         self.assertIn("\ndetail: needs a restart to apply StopSignal and 1 more\nneeds_restart: yes\n", self.done("resource", "show", "app"))
         self.done("resource", "restart", "app")
         self.assertEqual((self.head(), self.show("app")["needs_restart"]), (fine, False))
-        self.done("resource", "unset", "app", "Own")
-        self.assertIn("needs a restart to apply Own", self.head()[2])
+        self.done("resource", "unset", "app", "Own")  # no agent gets a label
+        self.assertEqual(self.head(), fine)
+        self.done("resource", "unset", "app", "StopMode")
+        self.assertIn("needs a restart to apply StopMode", self.head()[2])
 
     def test_the_empty_core_group_is_no_problem(self):
         self.assertNotIn("Cluster Group", self.done("status"))
