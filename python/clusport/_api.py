@@ -86,6 +86,10 @@ class Wait(ctypes.Structure):
                 ("state", c_char_p), ("on_progress", OnProgress), ("context", c_void_p)]
 
 
+class Parameters(ctypes.Structure):
+    _fields_ = [("resource", c_char_p), ("list", c_char_p), ("list_size", DWORD)]
+
+
 class Options(ctypes.Structure):
     _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p),
                 ("format", DWORD), ("reader", c_char_p), ("limit", DWORD)]
@@ -144,6 +148,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "MoveClusterGroup": (DWORD, c_void_p, c_void_p),
     "ClusterGroupControl": (DWORD, *_control),
     "ClusportCreateResource": (DWORD, c_void_p, c_wchar_p, c_wchar_p, c_void_p, DWORD, c_void_p, DWORD),
+    "ClusportReconfigure": (DWORD, c_void_p, POINTER(Parameters), DWORD),
     "ClusterResourceTypeControl": (DWORD, c_void_p, c_wchar_p, *_control[1:]),
     "DeleteClusterResource": (DWORD, c_void_p),
     "OnlineClusterResource": (DWORD, c_void_p),

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import threading
+import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from ctypes import byref, c_void_p, create_string_buffer
@@ -14,7 +15,7 @@ from functools import cached_property
 from itertools import islice
 from typing import Optional, Union
 
-from . import _api, _values
+from . import _api, _reading, _values
 from ._answers import Forecast, Gap, Incident, Outage, read_forecast, read_gaps, read_incidents, read_outages
 from ._api import lib
 from ._errors import Error, check_code, check_handle
@@ -187,6 +188,30 @@ class Cluster:
         warn_of_unknown_properties(self._handle, type, properties)
         Group(self, group)._create(name, type, properties)
         return Resource(self, name)
+
+    def reconfigure(self, changes: Mapping[str, Mapping[str, Optional[Value]]], *,
+                    wait: bool = False, timeout: Optional[float] = None) -> None:
+        """Changes private properties of several resources, all or none: {"app": {"Port": 80}}.
+        None restores a default. On both engines, each running resource that needs it restarts once
+        with its dependents, and failed ones get a new try. With `wait` it returns when all wanted
+        resources of their groups run. It raises Error if one will not, or Timeout."""
+        parts = (_api.Parameters * len(changes))()
+        for part, (name, properties) in zip(parts, changes.items()):
+            resource = Resource(self, name)
+            type, = resource._read(_reading.REAL_TYPE).texts
+            warn_of_unknown_properties(self._handle, type, properties, lambda: resource.properties)
+            with resource._opened() as handle:
+                formats = _values.read_formats(resource._control(handle, _api.PRIVATE_FORMATS))
+            data = _values.write_properties(properties, formats)
+            part.resource, part.list, part.list_size = name.encode(), data, len(data)
+        check_code(lib.ClusportReconfigure(self._handle, parts, len(parts)), "cannot reconfigure")
+        _api.log_warning("reconfigure")
+        start = time.monotonic()
+        for group in sorted({Resource(self, name).group for name in changes if wait}):
+            for resource in Group(self, group).resources:
+                left = None if timeout is None else max(start + timeout - time.monotonic(), 0)
+                if resource.common["PersistentState"]:
+                    resource._wait(_api.GOAL_ONLINE, "Online", left)
 
     def wait(self, name: str, state: str, timeout: Optional[float] = None) -> None:
         """Waits until the object with that name is or has been in that state. The name is looked up as a resource, a group, then a node."""

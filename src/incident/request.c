@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "incident/internal.h"
+#include "model/reconfiguration.h"
 
 /* Remembers the last two requests for each group and node. The engine reports only that some
  * request caused an incident, not who made it or why. The requests are not stored, so the next
@@ -26,6 +27,7 @@ static const char *const request_verbs[] = {
     [COMMAND_EVICT_NODE] = "evicted",
     [COMMAND_SET_COMMON_PROPERTIES] = "reconfigured",
     [COMMAND_SET_PRIVATE_PROPERTIES] = "reconfigured",
+    [COMMAND_RECONFIGURE] = "reconfigured",
     [COMMAND_SET_LIST] = "reconfigured",
     [COMMAND_ADD_POSSIBLE_OWNER] = "reconfigured",
     [COMMAND_REMOVE_POSSIBLE_OWNER] = "reconfigured",
@@ -51,11 +53,10 @@ void known_request_free(void *request)
     free(q);
 }
 
-int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
-                           const char *user)
+static int note_request_for(struct incidents *t, uint64_t number, const struct model_command *in,
+                            const char *id, const char *user)
 {
-    PRE(incidents_may_follow(in->kind));
-    const char *id = in->object_id ? in->object_id : "", *verb = request_verbs[in->kind];
+    const char *verb = request_verbs[in->kind];
     const struct object *resource = model_object(t->model, OBJECT_RESOURCE, id);
     const struct object *node = model_object(t->model, OBJECT_NODE, id);
     const struct object *named = resource ? resource : node;
@@ -88,20 +89,41 @@ int incidents_note_request(struct incidents *t, uint64_t number, const struct mo
     return r;
 }
 
-static struct map_entry *find_unanswered(const struct incidents *t, uint64_t number)
+int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
+                           const char *user)
 {
-    struct map_entry *e = map_last(t->requests);
-    if (e && ((struct known_request *)e->value)->number != number)
-        e = map_first(t->requests);
-    while (e && ((struct known_request *)e->value)->number != number)
-        e = map_next(t->requests, e);
-    return e && ((struct known_request *)e->value)->ended_ms == INT64_MAX ? e : NULL;
+    _cleanup_(list_fini) struct pointer_list groups = {};
+    const struct model_command *part;
+    PRE(incidents_may_follow(in->kind));
+    if (in->kind != COMMAND_RECONFIGURE)
+        return note_request_for(t, number, in, in->object_id ? in->object_id : "", user);
+    COMMAND_PARTS_FOREACH (part, in) {
+        const struct resource *r = model_resource(t->model, part->object_id);
+        if (!r || list_contains(&groups, r->group))
+            continue;
+        if (list_append_once(&groups, r->group) < 0 ||
+            note_request_for(t, number, in, r->group->o.id, user) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+/* Returns the first entry of the request from `e` on, or NULL. It has one for each group. */
+static struct map_entry *find_unanswered(const struct incidents *t, struct map_entry *e,
+                                         uint64_t number)
+{
+    for (; e; e = map_next(t->requests, e)) {
+        const struct known_request *q = e->value;
+        if (q->number == number && q->ended_ms == INT64_MAX)
+            return e;
+    }
+    return NULL;
 }
 
 void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ago_ms)
 {
-    struct map_entry *e = find_unanswered(t, number);
-    if (e)
+    for (struct map_entry *e = map_first(t->requests); (e = find_unanswered(t, e, number));
+         e = map_next(t->requests, e))
         ((struct known_request *)e->value)->began_ms -= MAX(ago_ms, 0);
 }
 
@@ -110,17 +132,18 @@ void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ag
  * instead. */
 void incidents_end_request(struct incidents *t, uint64_t number)
 {
-    const struct map_entry *e = find_unanswered(t, number);
-    if (!e)
-        return;
-    struct incident *i = tracker_latest(t, e->key);
-    ((struct known_request *)e->value)->ended_ms = t->clock.now_ms;
-    if (outcome_is_reached(t, i))
-        list_append_once(&t->changed, i);
-    /* The embedded engine begins the work before it answers a request, so an answered request
-     * cannot cause a later incident. */
-    if (!tracker_is_mirror(t))
-        known_request_free(map_remove(t->requests, e->key));
+    for (struct map_entry *e, *next = map_first(t->requests);
+         (e = find_unanswered(t, next, number));) {
+        struct incident *i = tracker_latest(t, e->key);
+        next = map_next(t->requests, e);
+        ((struct known_request *)e->value)->ended_ms = t->clock.now_ms;
+        if (outcome_is_reached(t, i))
+            list_append_once(&t->changed, i);
+        /* The embedded engine begins the work before it answers a request, so an answered request
+         * cannot cause a later incident. */
+        if (!tracker_is_mirror(t))
+            known_request_free(map_remove(t->requests, e->key));
+    }
 }
 
 const struct known_request *request_find_cause(const struct incidents *t, const struct incident *i,

@@ -132,6 +132,76 @@ DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChang
     return error != 0 ? error : return_json(a.preview.data, a.preview.size, ppszPreview);
 }
 
+/* ---- the private properties of several resources ---- */
+
+/* Encodes the parts of model/reconfiguration.h, with names in place of ids. */
+static uint32_t encode_asked_parameters(const CLUSPORT_PARAMETERS *all, DWORD count,
+                                        struct buffer *out)
+{
+    if (count > 0 && !all)
+        return ERR_INVALID_PARAMETER;
+    for (const CLUSPORT_PARAMETERS *p = all; count > 0; p++, count--) {
+        _cleanup_(buffer_fini) struct buffer list = {};
+        if (!p->pszResource || !text_is_utf8(p->pszResource, strlen(p->pszResource)))
+            return ERR_INVALID_PARAMETER;
+        const uint32_t error = api_property_list(p->lpPrivate, p->cbPrivate, &list);
+        if (error != 0)
+            return error;
+        buffer_append_u32(out, (uint32_t)strlen(p->pszResource) + 1);
+        buffer_append(out, p->pszResource, strlen(p->pszResource) + 1);
+        buffer_append_u32(out, (uint32_t)list.size);
+        buffer_append(out, list.data, list.size);
+        if (out->size > RPC_MAX_REQUEST / 2) { /* the service would not even read it */
+            reason_set("the properties are far too large for one request");
+            return ERR_NOT_ENOUGH_QUOTA;
+        }
+    }
+    return buffer_failed(out) ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+}
+
+/* Makes the request, or previews it if `ret_preview` is not NULL. */
+static uint32_t ask_to_reconfigure(struct api_object *cluster, const CLUSPORT_PARAMETERS *all,
+                                   DWORD count, LPSTR *ret_preview)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {};
+    _cleanup_(buffer_fini) struct buffer parts = {};
+    uint32_t error = encode_asked_parameters(all, count, &parts);
+    if (error != 0)
+        return error;
+    struct private_Reconfigure a = {.parts = {.data = parts.data, .size = (uint32_t)parts.size}};
+    struct private_PreviewReconfigure p = {.parts = a.parts};
+    error = ret_preview ? object_ask(cluster, &private_op_PreviewReconfigure, &p, &arena)
+                        : object_ask(cluster, &private_op_Reconfigure, &a, &arena);
+    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) {
+        reason_set("the service is of an older release; finish the upgrade first");
+        return ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
+    }
+    return error != 0 || !ret_preview ? error
+                                      : return_json(p.preview.data, p.preview.size, ret_preview);
+}
+
+DWORD WINAPI ClusportReconfigure(HCLUSTER hCluster, const CLUSPORT_PARAMETERS *pParameters,
+                                 DWORD cParameters)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    return cluster ? ask_to_reconfigure(cluster, pParameters, cParameters, NULL)
+                   : ERR_INVALID_HANDLE;
+}
+
+DWORD WINAPI ClusportPreviewReconfigure(HCLUSTER hCluster, const CLUSPORT_PARAMETERS *pParameters,
+                                        DWORD cParameters, LPSTR *ppszPreview)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    return ppszPreview ? ask_to_reconfigure(cluster, pParameters, cParameters, ppszPreview)
+                       : ERR_INVALID_PARAMETER;
+}
+
 /* ---- what happened ---- */
 
 static size_t count_lines(const struct rpc_bytes *text)

@@ -153,6 +153,7 @@ bool command_has_rivals(const struct model_command *in)
     case COMMAND_CHANGE_RESOURCE_GROUP:
     case COMMAND_ADD_POSSIBLE_OWNER:
     case COMMAND_SET_PRIVATE_PROPERTIES:
+    case COMMAND_RECONFIGURE:
         return in->name && *in->name;
     default: /* the name may have another meaning */
         return false;

@@ -67,6 +67,7 @@ if has_adapter
     'plan/pause.c',
     'plan/plan.c',
     'plan/policy.c',
+    'plan/reconfigure.c',
     'plan/replicas.c',
     'plan/run.c',
     'plan/value.c',

@@ -8,6 +8,7 @@
 
 #include "base/macro.h"
 #include "base/text.h"
+#include "model/reconfiguration.h"
 #include "rpc/result.h"
 #include "service/ops/codes.h"
 #include "service/ops/disk_guard.h"
@@ -472,17 +473,24 @@ uint32_t request_accept_data_loss(struct request *r)
     return ERR_SUCCESS;
 }
 
-bool request_accepts_data_loss(const struct request *r, const struct model_command *command)
+static bool is_data_loss_accepted_for(const struct client *c, const char *id)
 {
-    const struct map *handles = r->client->loss_handles;
+    const struct map *handles = c->loss_handles;
     for (struct map_entry *e = handles ? map_first(handles) : NULL; e; e = map_next(handles, e)) {
         const struct handle_payload *p = e->value;
-        if (p->type == OBJECT_CLUSTER)
-            return true;
-        if (command->object_id && strcmp(p->id, command->object_id) == 0)
+        if (p->type == OBJECT_CLUSTER || (id && strcmp(p->id, id) == 0))
             return true;
     }
     return false;
+}
+
+bool request_accepts_data_loss(const struct request *r, const struct model_command *command)
+{
+    const struct model_command *part;
+    COMMAND_PARTS_FOREACH (part, command)
+        if (!is_data_loss_accepted_for(r->client, part->object_id))
+            return false;
+    return true;
 }
 
 static uint32_t open_created(struct request *r, uint32_t result)

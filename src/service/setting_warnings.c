@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "model/creation.h"
 #include "model/property_effects.h"
+#include "model/reconfiguration.h"
 #include "service/container_warning.h"
 
 static bool is_yes_or_no(const char *text)
@@ -117,12 +118,33 @@ static int warn_of_creation(const struct request *r, const struct model_command 
     return result < 0 ? result : warn_of_property_list(r, &c.draft.o, &c.private_, warnings);
 }
 
+/* Ends before the reply would be cut. */
+static int warn_of_reconfiguration(const struct request *r, const struct model_command *in,
+                                   struct buffer *warnings)
+{
+    const struct model_command *part;
+    COMMAND_PARTS_FOREACH (part, in) {
+        _cleanup_(buffer_fini) struct buffer own = {};
+        const struct object *o = find_object(r, OBJECT_RESOURCE, part->object_id);
+        if (warn_of_property_list(r, o, part, &own) < 0 || buffer_failed(&own))
+            return -ENOMEM;
+        if (own.size > 0)
+            buffer_printf(warnings, "; resource '%s':%.*s", o->name, (int)own.size - 1,
+                          (const char *)own.data + 1);
+        if (warnings->size > NDR_REASON_MAX / 2)
+            break;
+    }
+    return 0;
+}
+
 static int warn_of_command(const struct request *r, const struct model_command *in,
                            struct buffer *warnings)
 {
     if (in->kind == COMMAND_SET_COMMON_PROPERTIES || in->kind == COMMAND_SET_PRIVATE_PROPERTIES)
         return warn_of_property_list(r, find_object(r, in->object_type, in->object_id), in,
                                      warnings);
+    if (in->kind == COMMAND_RECONFIGURE)
+        return warn_of_reconfiguration(r, in, warnings);
     return in->kind == COMMAND_CREATE_RESOURCE && in->size > 0 ? warn_of_creation(r, in, warnings)
                                                                : 0;
 }

@@ -323,6 +323,7 @@ class Engines(Nodes):
              Twin(f"{self.service.folder}/backup", "/run/backup"))
         for is_on in True, False:
             call("ClusportSetMaintenanceMode", self.cluster, is_on)
+        call("ClusportReconfigure", self.cluster, None, 0)
         witness = self.resource(self.group("quorum"), "witness", "Physical Disk")
         call("SetClusterQuorumResource", witness, None, 0)
 

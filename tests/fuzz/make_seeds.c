@@ -10,6 +10,7 @@
 #include "change/registry_batch.h"
 #include "journal/journal.h"
 #include "journal/parts.h"
+#include "model/reconfiguration.h"
 #include "port/port_table.h"
 #include "replication/replica.h"
 #include "rpc/pdu.h"
@@ -213,13 +214,17 @@ static void make_registry_batch(struct buffer *ret)
 static void make_commands(const struct buffer *properties)
 {
     _cleanup_(buffer_fini) struct buffer batch = {0};
+    _cleanup_(buffer_fini) struct buffer parts = {};
     make_registry_batch(&batch);
+    CHECK(reconfiguration_append_part(&parts, "r", properties->data, properties->size) == 0);
     for (enum command_kind kind = 1; kind < COMMAND_KIND_COUNT; kind++) {
         const bool of_group =
             strstr(command_name(kind), "group") && kind != COMMAND_CHANGE_RESOURCE_GROUP;
         const bool of_key =
             strstr(command_name(kind), "key") || strstr(command_name(kind), "value");
-        const struct buffer *data = kind == COMMAND_EXECUTE_BATCH ? &batch : properties;
+        const struct buffer *data = kind == COMMAND_EXECUTE_BATCH ? &batch
+                                    : kind == COMMAND_RECONFIGURE ? &parts
+                                                                  : properties;
         const bool of_node = strstr(command_name(kind), "node");
         _cleanup_(buffer_fini) struct buffer b = {0};
         const struct model_command in = {.kind = kind,

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "engine/embedded/manager.h"
 #include "model/disk.h"
+#include "model/reconfiguration.h"
 
 /* Handles the commands for the failover manager. */
 
@@ -121,6 +122,26 @@ static uint32_t handle_restart_resource(struct failover *f, const struct model_c
         managed_restart(f, m, in->actor.reason);
     }
     return pending_or_success(r->o.state);
+}
+
+/* Failed resources come last, so that none starts on a provider that is about to restart. */
+static uint32_t handle_reconfigure(struct failover *f, const struct model_command *in)
+{
+    const struct model_command *part;
+    const uint32_t code = reconfiguration_check(f->model, in);
+    if (code)
+        return code;
+    COMMAND_PARTS_FOREACH (part, in)
+        model_apply(f->model, part);
+    COMMAND_PARTS_FOREACH (part, in)
+        if (resource_needs_restart(model_resource(f->model, part->object_id)))
+            handle_restart_resource(f, part);
+    COMMAND_PARTS_FOREACH (part, in) {
+        const struct resource *r = model_resource(f->model, part->object_id);
+        if (reconfiguration_retries(r))
+            managed_retry(f, managed_of(f, r));
+    }
+    return ERR_SUCCESS;
 }
 
 /* A failed resource gets the state in which it is wanted, as with Pacemaker. */

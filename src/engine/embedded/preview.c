@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/json_write.h"
 #include "engine/embedded/manager.h"
+#include "model/reconfiguration.h"
 
 /* Says what the failover manager would do for a request, if each operation succeeds. It changes
  * nothing. */
@@ -12,6 +13,7 @@ struct preview {
     const struct failover *f;
     struct pointer_list starts, stops, restarts;
     const struct resource *named; /* the resource that is to stop; NULL if a whole group is */
+    bool is_restart_unasked;
     int error;
 };
 
@@ -64,14 +66,20 @@ static void preview_start_group(struct preview *p, const struct group *g)
         preview_start(p, g->resources.items[i]);
 }
 
-static bool returns_with_providers(const struct preview *p, const struct resource *r)
+static bool will_have_providers(const struct preview *p, const struct resource *r)
 {
-    bool has_all = managed_of(p->f, r)->restarts_with_provider && r->want_online;
+    bool has_all = true;
     for (size_t i = 0, end; has_all && i < r->providers.count; i = end) {
         end = dependency_alternatives(r, i);
         has_all = will_have_provider(p, r, i, end);
     }
     return has_all;
+}
+
+static bool returns_with_providers(const struct preview *p, const struct resource *r)
+{
+    return managed_of(p->f, r)->restarts_with_provider && r->want_online &&
+           will_have_providers(p, r);
 }
 
 /* Starts the resource, or the whole group if `r` is NULL. */
@@ -144,6 +152,35 @@ static uint32_t preview_group_request(struct preview *p, const struct model_comm
     return ERR_SUCCESS;
 }
 
+/* Follows managed_retry(). The command names the failed dependents too. */
+static void preview_retry(struct preview *p, const struct resource *r)
+{
+    const size_t count = p->starts.count;
+    if (reconfiguration_retries(r) ? will_have_providers(p, r) : returns_with_providers(p, r))
+        preview_start(p, r);
+    for (size_t i = 0; i < r->dependents.count && p->starts.count > count; i++)
+        preview_retry(p, r->dependents.items[i]);
+}
+
+static uint32_t preview_reconfiguration(struct preview *p, const struct model_command *in)
+{
+    const struct model_command *part;
+    const uint32_t code = reconfiguration_check(p->f->model, in);
+    if (code)
+        return code;
+    COMMAND_PARTS_FOREACH (part, in) {
+        const struct resource *r = model_resource(p->f->model, part->object_id);
+        const int needs_restart = reconfiguration_needs_restart(r, part);
+        preview_check(p, needs_restart > 0 ? list_append_once(&p->restarts, (void *)r)
+                                           : needs_restart);
+        if (reconfiguration_retries(r))
+            preview_retry(p, r);
+    }
+    preview_check(p, failover_add_stopping(p->f, &p->restarts));
+    p->is_restart_unasked = true;
+    return ERR_SUCCESS;
+}
+
 static uint32_t preview_command(struct preview *p, const struct model_command *in)
 {
     switch (in->kind) {
@@ -158,6 +195,8 @@ static uint32_t preview_command(struct preview *p, const struct model_command *i
     case COMMAND_OFFLINE_GROUP:
     case COMMAND_MOVE_GROUP:
         return preview_group_request(p, in);
+    case COMMAND_RECONFIGURE:
+        return preview_reconfiguration(p, in);
     case COMMAND_EVICT_NODE:
         return ERR_CANT_EVICT_ACTIVE_NODE;
     case COMMAND_SET_MAINTENANCE_MODE:
@@ -192,7 +231,7 @@ static void put_preview_action(const struct preview *p, const struct pointer_lis
     put_action_node(out, "from", starts ? NULL : resource_node(r));
     put_action_node(out, "to", stops ? NULL : resource_node(r));
     json_key(out, "unasked");
-    json_put_flag(out, stops && p->named && r != p->named);
+    json_put_flag(out, stops ? p->named && r != p->named : !starts && p->is_restart_unasked);
     json_end(out, '}');
 }
 

@@ -4,12 +4,13 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/json_read.h"
 #include "engine/pacemaker/internal.h"
 #include "model/shown_state.h"
 
 /* Shows what a request starts or stops as pending, from the answer on. The model ends that with
  * each object's result. Some never get one, so it also ends when Pacemaker has nothing to do for
- * them. A change of parameters shows in no state, and lasts until then too. */
+ * them. A change of parameters shows in no state, and lasts until then too, or until a stop. */
 
 static void ask_whether_idle(struct pacemaker *p)
 {
@@ -124,6 +125,24 @@ static bool adopt_settling_resources(struct pacemaker *p, bool is_whole)
         }
     }
     return has_new;
+}
+
+/* Pacemaker has learnt of the new parameters before the result of a later stop, so the next start
+ * has them, and the state tells the rest. But a failure that is still shown may be an old one, the
+ * stop may end a migration, and an instance of a clone may have yet to be promoted. */
+void awaited_take_stops(struct pacemaker *p, const json_t *report)
+{
+    struct model *m = p->options->model;
+    const json_t *o;
+    size_t i;
+    json_array_foreach (json_object_get(report, "operations"), i, o) {
+        const struct resource *r = model_resource(m, json_text_field(o, "resource"));
+        if (!r || r->is_instance || r->o.state == RESOURCE_FAILED || resource_is_serving(r) ||
+            strcmp(json_text_field(o, "kind"), "stop") != 0)
+            continue;
+        if (model_settles_under(m, r->o.id) != UINT32_MAX) /* this report has the change too */
+            model_record_settling(m, r->o.id, 0);
+    }
 }
 
 void awaited_resume(struct pacemaker *p, bool is_whole)

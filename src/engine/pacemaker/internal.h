@@ -115,6 +115,13 @@ void pending_await_report(struct pacemaker *p);  /* Pacemaker does not answer */
 void pending_interrupt_all(struct pacemaker *p); /* the adapter has ended */
 void pending_forget_all(struct pacemaker *p);    /* the node stops leading; the notes stay */
 
+/* ---- reconfigure.c ---- */
+
+/* Appends the request for a RECONFIGURE to an array, unless there is nothing to do. Returns as
+ * parking_guard_request(). */
+uint32_t reconfigure_encode(struct pacemaker *p, const struct model_command *in, json_t *requests,
+                            char **ret_reason);
+
 /* ---- awaited.c ---- */
 
 /* Takes the adapter's answer to a command, and returns the code for the caller. */
@@ -122,6 +129,9 @@ uint32_t awaited_take_answer(struct pacemaker *p, const struct model_command *in
 /* Follows a report: asks when Pacemaker is idle, if parameters have changed, or after a whole
  * report also for what an earlier leader has awaited. */
 void awaited_resume(struct pacemaker *p, bool is_whole);
+/* Ends the settling of the resources that a partial report has stopped. It must come between
+ * mirror_apply() and awaited_resume(). */
+void awaited_take_stops(struct pacemaker *p, const json_t *report);
 void record_idleness(struct pacemaker *p, const json_t *line);
 
 /* ---- recording.c ---- */

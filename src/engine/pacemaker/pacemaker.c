@@ -179,6 +179,8 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     follow_reported_name(p->options->model, line);
     const bool is_renumbered = mismatch_remove_renumbered(p->options->model, line);
     mirror_apply(p->options->model, line);
+    if (!is_whole)
+        awaited_take_stops(p, line);
     if (is_whole || has_change_of_kind(&out.changes, CHANGE_RESOURCE_PRIVATE_PROPERTY))
         awaited_resume(p, is_whole);
     /* Only a whole report has the objects that the model has missed, or that belong to a renumbered

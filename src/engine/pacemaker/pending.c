@@ -229,6 +229,7 @@ static bool edits_configuration(const struct model_command *in)
     case COMMAND_REMOVE_POSSIBLE_OWNER:
     case COMMAND_SET_COMMON_PROPERTIES:
     case COMMAND_SET_PRIVATE_PROPERTIES:
+    case COMMAND_RECONFIGURE:
     case COMMAND_RESUME_NODE:
         return true;
     default:

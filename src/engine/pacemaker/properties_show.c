@@ -224,6 +224,19 @@ static bool changes_used_parameter(const struct resource *r, const struct proper
     return false;
 }
 
+/* Dependents restart too. awaited_resume() names the leader. */
+static void begin_settling(struct model *m, const struct resource *r)
+{
+    _cleanup_(list_fini) struct pointer_list all = {};
+    if (dependency_closure(r, DEPENDENTS, &all) < 0)
+        model_fail(m);
+    for (size_t i = 0; i < all.count; i++) {
+        const struct resource *each = all.items[i];
+        if (each->want_online)
+            model_record_settling(m, each->o.id, UINT32_MAX);
+    }
+}
+
 void properties_show(struct model *m, const struct object *o, const json_t *reported)
 {
     struct wanted_properties common = {0}, private_ = {0};
@@ -246,7 +259,7 @@ void properties_show(struct model *m, const struct object *o, const json_t *repo
     const uint64_t revision = model_revision(m);
     apply_wanted_properties(m, o, COMMAND_SET_PRIVATE_PROPERTIES, &private_);
     if (may_restart && model_revision(m) != revision)
-        model_record_settling(m, o->id, UINT32_MAX); /* awaited_resume() names the leader */
+        begin_settling(m, r);
 }
 
 void properties_show_wanted(struct model *m, const struct object *o, bool online)

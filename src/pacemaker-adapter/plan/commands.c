@@ -14,6 +14,7 @@
 #include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/policy.h"
+#include "pacemaker-adapter/plan/reconfigure.h"
 #include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/report/config.h"
@@ -28,6 +29,9 @@ void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in)
         properties_translate_for_lone_group(in);
     properties_translate_request(in, o && o->group && o->group->has_anchor);
     plan_note_owner(snapshot, in);
+    const json_t *parts = json_object_get(in, "parts");
+    for (size_t i = 0; i < json_array_size(parts); i++)
+        plan_prepare_request(snapshot, json_array_get(parts, i));
 }
 
 void plan_request(struct plan *p)
@@ -54,6 +58,7 @@ void plan_request(struct plan *p)
         {"undepend", plan_undepend, .orders_disks = true},
         {"depend-only", plan_set_dependencies, .orders_disks = true},
         {"set", plan_set, .orders_disks = true},
+        {"reconfigure", plan_reconfigure, .orders_disks = true},
         {"change-group", plan_change_group, .orders_disks = true},
         {"start-order", plan_start_order},
         {"prefer", plan_prefer},

@@ -136,12 +136,17 @@ static void clean_up_for_start(struct plan *p, const struct cib_resource *r)
                           cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
 }
 
-static void prepare_start(struct plan *p, const struct cib_resource *r)
+void plan_clean_up_for_start(struct plan *p, const struct cib_resource *r)
 {
-    plan_unpark(p, r);
     clean_up_for_start(p, r);
     for (const struct cib_resource *part = r->first_part; part; part = part->next_part)
         clean_up_for_start(p, part);
+}
+
+static void prepare_start(struct plan *p, const struct cib_resource *r)
+{
+    plan_unpark(p, r);
+    plan_clean_up_for_start(p, r);
 }
 
 /* Cleans up the failures of a clone's stopped instances, which the state does not list. With

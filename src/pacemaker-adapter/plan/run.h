@@ -12,6 +12,8 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r);
 /* Returns the target-role that an element has while it is not stopped, such as "Unpromoted", or
  * NULL for the default. */
 const char *plan_special_role(const xmlNode *n);
+/* Cleans up the failures of a resource that does not run, so that Pacemaker tries it again. */
+void plan_clean_up_for_start(struct plan *p, const struct cib_resource *r);
 void plan_bring_online(struct plan *p);
 void plan_take_offline(struct plan *p);
 /* Stops the request's resources as the first of two stages. */

@@ -38,6 +38,9 @@ const char *unprobed_find_affected(const struct plan *p, bool is_drain)
     const json_t *objects = json_object_get(p->in, "objects");
     for (size_t i = 0; i < json_array_size(objects); i++)
         add_group_of_object(p, json_array_get(objects, i), named);
+    const json_t *parts = json_object_get(p->in, "parts");
+    for (size_t i = 0; i < json_array_size(parts); i++)
+        add_group_of_object(p, json_object_get(json_array_get(parts, i), "object"), named);
     add_group_of_object(p, json_object_get(p->in, "object"), named);
     add_group_of_object(p, json_object_get(p->in, "group"), named);
     g_autoptr(GHashTable) all = g_hash_table_new(g_str_hash, g_str_equal);

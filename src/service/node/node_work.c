@@ -150,6 +150,9 @@ static void answer_on_loop(struct node_job *w)
     } else if (is_valid && q.code == LIST_CONDITIONS) {
         w->code = answer_with_conditions(w->service, &w->answer);
         w->is_answered = true;
+    } else if (is_valid && q.code == KNOWS_RECONFIGURE) {
+        w->code = ERR_SUCCESS;
+        w->is_answered = true;
     }
     property_table_fini(&q.properties);
 }

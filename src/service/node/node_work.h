@@ -79,6 +79,8 @@ uint32_t accept_disk_holders(const struct node_question *q, struct buffer *answe
  * device, and the names of other devices get none. So those need not be read. */
 #define COMPARE_DISKS 13
 uint32_t compare_disks(const struct node_question *q, struct buffer *answer);
+/* Asks whether the node knows COMMAND_RECONFIGURE. The answer is empty. */
+#define KNOWS_RECONFIGURE 14
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

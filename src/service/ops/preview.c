@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "service/ops/preview.h"
+
 #include <errno.h>
 
 #include "base/clock.h"
@@ -9,7 +11,6 @@
 #include "model/forecast.h"
 #include "service/ops/disk_guard.h"
 #include "service/ops/disk_paths.h"
-#include "service/request.h"
 #include "service/setting_warnings.h"
 
 /* The operations that say what a call would do. They give the engine the commands that the call
@@ -113,8 +114,8 @@ static void on_preview_guarded(struct request *r, struct model_command *in, size
     pipeline_preview(r->service->pipeline, in, count, preview);
 }
 
-static uint32_t preview_commands(struct request *r, const struct model_command *in, size_t count,
-                                 struct rpc_bytes *answer)
+uint32_t preview_commands(struct request *r, const struct model_command *in, size_t count,
+                          struct rpc_bytes *answer)
 {
     uint32_t code = request_check_states(r);
     for (size_t i = 0; !code && i < count; i++)

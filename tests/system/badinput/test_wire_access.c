@@ -24,7 +24,7 @@ static const char commands[] =
     "AddGroupSetDependency RemoveGroupSetDependency AddGroupToGroupSetDependency "
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
     "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
-    "SetGroupSetDependencyExpression "
+    "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
 static bool is_command(const struct rpc_op *op)

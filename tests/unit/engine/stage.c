@@ -9,6 +9,7 @@
 #include "base/json_text.h"
 #include "engine/embedded/internal.h"
 #include "engine/validator.h"
+#include "model/reconfiguration.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
 #include "support/no_memory.h"
@@ -358,6 +359,24 @@ static void set_property(const char *object, const char *name, const char *value
         .size = list.size});
 }
 
+/* A word is a resource, with "=VALUE" for its Setting, or "+VALUE" for a label. */
+static void reconfigure(char *const *words, void (*send)(struct model_command in))
+{
+    _cleanup_(buffer_fini) struct buffer data = {};
+    for (; **words; words++) {
+        _cleanup_(property_table_fini) struct property_table t = {};
+        _cleanup_(buffer_fini) struct buffer list = {};
+        char *sign = *words + strcspn(*words, "=+");
+        if (*sign)
+            assert_int_equal(property_set_text(&t, *sign == '=' ? "Setting" : "Label", sign + 1),
+                             0);
+        *sign = 0;
+        assert_int_equal(property_list_encode(&t, &list), 0);
+        assert_int_equal(reconfiguration_append_part(&data, *words, list.data, list.size), 0);
+    }
+    send((struct model_command){.kind = COMMAND_RECONFIGURE, .data = data.data, .size = data.size});
+}
+
 static void define_type(const char *members)
 {
     char text[256];
@@ -610,6 +629,10 @@ static const char *stage_play(const char *step, unsigned failing_allocation)
         the.shows_incidents = true;
     else if (strcmp(words[0], "history") == 0)
         history_report(the.model, "state", false, report);
+    else if (strcmp(words[0], "reconfigure") == 0)
+        reconfigure(words + 1, ask);
+    else if (strcmp(words[0], "preview") == 0 && strcmp(words[1], "reconfigure") == 0)
+        reconfigure(words + 2, preview);
     else if (strcmp(words[0], "preview") == 0)
         assert_true(play_plain_request(words + 1, preview));
     else if (!play_plain_request(words, ask))

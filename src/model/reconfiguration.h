@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef MODEL_RECONFIGURATION_H
+#define MODEL_RECONFIGURATION_H
+
+#include "model/model.h"
+
+/* The data of COMMAND_RECONFIGURE is a series of parts, each for another resource. A part has the
+ * resource's id with a NUL, and then a property list, each after its size in 32 bits. */
+
+/* The limit leaves room for the rest of the command in a message to another node. */
+constexpr size_t MAX_RECONFIGURATION = 3u << 20;
+
+/* Returns 0 or -ENOMEM. */
+int reconfiguration_append_part(struct buffer *data, const char *id, const void *list, size_t size);
+
+struct command_parts {
+    const struct model_command *whole;
+    struct reader rest; /* `failed` is set at malformed data, which ends the parts */
+    size_t count;       /* of the parts that have been read */
+    struct model_command part;
+};
+
+struct command_parts command_parts_of(const struct model_command *in);
+/* Returns the next part of a RECONFIGURE as a SET_PRIVATE_PROPERTIES, or NULL at the end. Any other
+ * command is its own only part. */
+const struct model_command *command_parts_next(struct command_parts *parts);
+
+#define COMMAND_PARTS_FOREACH(part, in)                                                            \
+    for (struct command_parts parts_ = command_parts_of(in);                                       \
+         ((part) = command_parts_next(&parts_));)
+
+/* Returns the code with which the model would refuse a part of a RECONFIGURE, or ERROR_SUCCESS. */
+uint32_t reconfiguration_check(const struct model *m, const struct model_command *in);
+/* Returns 1 if the resource would need a restart after the part, 0 if not, or -ENOMEM. */
+int reconfiguration_needs_restart(const struct resource *r, const struct model_command *part);
+/* Returns whether a RECONFIGURE that names the resource gives it a new try. */
+bool reconfiguration_retries(const struct resource *r);
+
+#endif
