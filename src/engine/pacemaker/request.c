@@ -298,34 +298,36 @@ static bool asks_for_given_dependencies(const struct model *m, const struct mode
     return d.providers.count > 0 && d.alternatives.count == 0;
 }
 
-/* The field "on" has ids, and lists of ids that are alternatives. */
+/* The field "on" has ids, and lists of ids that are alternatives. `omitted` may be NULL. */
+static uint32_t put_dependencies(uint64_t number, const struct resource *r,
+                                 const struct dependencies *d, const struct resource *omitted,
+                                 struct buffer *line)
+{
+    json_auto_t *all = json_array(), *choice = json_array();
+    bool failed = !all || !choice;
+    for (size_t i = 0; i < d->providers.count && !failed; i++) {
+        const struct resource *provider = d->providers.items[i];
+        if (provider != omitted)
+            failed = json_array_append_new(choice, json_string(provider->o.id)) < 0;
+        if (i + 1 < d->providers.count &&
+            list_contains(&d->alternatives, d->providers.items[i + 1]))
+            continue;
+        failed |= (json_array_size(choice) > 1 ? json_array_append_new(all, json_copy(choice))
+                                               : json_array_extend(all, choice)) < 0;
+        json_array_clear(choice);
+    }
+    return put_line(line, number,
+                    failed ? NULL
+                           : json_pack("{s:s, s:s, s:O}", "command", "depend-only", "object",
+                                       r->o.id, "on", all));
+}
+
 static uint32_t encode_set_dependencies(const struct model *m, uint64_t number,
                                         const struct model_command *in, struct buffer *line)
 {
     _cleanup_(dependencies_fini) struct dependencies d = {0};
-    uint32_t code = expression_parse(m, in->data, in->size, &d);
-    if (code != ERR_SUCCESS)
-        return code;
-    json_t *all = json_array(), *choice = NULL;
-    bool failed = !all;
-    for (size_t i = 0; i < d.providers.count && !failed; i++) {
-        json_t *id = json_string(((const struct object *)d.providers.items[i])->id);
-        bool has_next =
-            i + 1 < d.providers.count && list_contains(&d.alternatives, d.providers.items[i + 1]);
-        if (has_next && !choice) {
-            choice = json_array();
-            failed = json_array_append_new(all, choice) < 0;
-        }
-        failed = failed || json_array_append_new(choice ? choice : all, id) < 0;
-        choice = has_next ? choice : NULL;
-    }
-    if (failed) {
-        json_decref(all);
-        return ERR_NOT_ENOUGH_MEMORY;
-    }
-    return put_line(line, number,
-                    json_pack("{s:s, s:s, s:o}", "command", "depend-only", "object",
-                              model_resource(m, in->object_id)->o.id, "on", all));
+    const uint32_t code = expression_parse(m, in->data, in->size, &d);
+    return code ? code : put_dependencies(number, model_resource(m, in->object_id), &d, NULL, line);
 }
 
 /* The data has one property, which lists the ids of nodes. */
@@ -391,6 +393,21 @@ static uint32_t put_pair(struct buffer *line, uint64_t number, const char *comma
     return put_line(
         line, number,
         json_pack("{s:s, s:s, s:s}", "command", command, "object", object, field, other));
+}
+
+/* Alternatives share a constraint, which is written anew without the provider. */
+static uint32_t encode_remove_dependency(const struct model *m, uint64_t number,
+                                         const struct model_command *in, struct buffer *line)
+{
+    const struct resource *r = model_resource(m, in->object_id);
+    const struct resource *provider = model_resource(m, in->parent_id);
+    bool has_alternative = list_contains(&r->alternatives, provider);
+    for (size_t i = 0; i < r->providers.count; i++)
+        has_alternative |=
+            r->providers.items[i] == provider && dependency_alternatives(r, i) > i + 1;
+    const struct dependencies d = {r->providers, r->alternatives};
+    return has_alternative ? put_dependencies(number, r, &d, provider, line)
+                           : put_pair(line, number, "undepend", in->object_id, "on", in->parent_id);
 }
 
 static uint32_t put_one(struct buffer *line, uint64_t number, const char *command,
@@ -564,7 +581,7 @@ uint32_t request_encode(struct model *m, uint64_t number, const struct model_com
     case COMMAND_SET_DEPENDENCIES:
         return encode_set_dependencies(m, number, in, line);
     case COMMAND_REMOVE_DEPENDENCY:
-        return put_pair(line, number, "undepend", in->object_id, "on", in->parent_id);
+        return encode_remove_dependency(m, number, in, line);
     case COMMAND_CHANGE_RESOURCE_GROUP:
         return encode_change_group(m, number, in, line);
     case COMMAND_SET_COMMON_PROPERTIES:

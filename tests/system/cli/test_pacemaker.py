@@ -264,6 +264,15 @@ class Pacemaker(PacemakerTest):
         self.done("resource", "owners", "page", "node2")
         self.assertEqual([(request["command"], request["node"]) for request in self.requests], [("allow", "2"), ("exclude", "1")])
 
+    def test_an_alternative_is_removed_by_a_new_choice(self):
+        a, b, c, d = map(guid, "abcd")
+        self.start(groups=[group("web")], resources=[*(resource(name, "web") for name in "abcd"),
+                                                     resource("page", "web", depends=[[a, b, c], d])])
+        for provider in "acd":
+            self.done("resource", "undepend", "page", provider)
+        self.assertEqual([(request["command"], request["on"]) for request in self.requests],
+                         [("depend-only", [[b, c], d]), ("depend-only", [[a, b], d]), ("undepend", d)])
+
     def test_an_export_runs_again(self):
         page = resource("page", "web", parameters={"fake": "a"}, depends=[guid("disk")], common={"RestartThreshold": "3", "RestartDelay": "7"})
         self.start(groups=[group("web"), CLONE], resources=[resource("disk", "web"), page])
