@@ -17,6 +17,7 @@ import tempfile
 import threading
 import time
 
+from configurations import Configuration, check_exports
 from files import read, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT, SOURCE, until
 from nodes import FOLDER, NODES, Adapter, Nodes, lab, main
@@ -126,6 +127,29 @@ class Cluster(Site):
         self.assertNotEqual(self.owner(survivor, name), lost)
 
     # ---- what administrators do ----
+
+    def test_an_export_depends_only_on_the_configuration(self):
+        def run_script(text):
+            subprocess.run(["sh"], input=text, check=True, text=True, stdout=subprocess.DEVNULL, env={
+                **self.environment("node2"), "PATH": os.path.dirname(CLUSPORT) + ":" + os.environ["PATH"]})
+        seed = int(os.environ.get("CLUSPORT_SEED", 3))
+        with self.subTest(CLUSPORT_SEED=seed):
+            check_exports(self, Configuration(seed, NODES, tag=" x", most=6), lambda *words: self.clusport("node1", *words), run_script)
+
+    def test_an_export_has_owners_but_not_the_present_one(self):
+        for line in ("group create kept", "resource create member --group kept --type ocf:heartbeat:Dummy", "group owners kept node3 node2",
+                     "resource owners member node3 node2", "group online kept --wait"):
+            self.clusport("node1", *line.split())
+        self.addCleanup(self.clusport, "node1", "group", "delete", "kept", "--recursive")
+        script = self.clusport("node1", "export", "kept")
+        self.assertEqual(re.findall("^# clusport (.*) #", script.replace("'", ""), re.M),
+                         ["group owners kept node3 node2 node1", "resource owners member node2 node3", "group online kept"])
+        self.clusport("node1", "group", "move", "kept", "--wait")
+        self.assertEqual([self.clusport(node, "export", "kept") for node in NODES], [script] * len(NODES))
+        self.clusport("node1", "group", "owners", "kept", "--any")
+        self.clusport("node1", "resource", "owners", "member", "--any")
+        self.assertNotIn("owners", self.clusport("node1", "export", "kept"))
+        self.assertNotRegex(self.inside("node1", "cibadmin", "--query"), "clusapi-prefer-kept|clusapi-not-member")
 
     def test_resource_of_an_administrator(self):
         name = "manual"
@@ -291,7 +315,7 @@ class Resources(Site):
         self.addCleanup(self.clusport, "node1", "group", "delete", "site", "--recursive")
 
         def site(text):
-            return [line for line in text.splitlines() if "'site'" in line or "'app'" in line]
+            return [line for line in text.splitlines() if re.match("clusport .*'(site|app)'", line)]
         self.assertEqual(site(self.clusport("node1", "export")), site(script))
         self.clusport("node1", "group", "online", "site", "--wait")
         states, edited = self.states("node1", "resource/app"), script.replace("RestartThreshold=5", "RestartThreshold=6")

@@ -113,7 +113,9 @@ class Data(unittest.TestCase):
                 script = subprocess.run(["sh", "-e"], input="\n".join(said["export"]), capture_output=True, text=True, env={
                     **other.environment, "PATH": os.path.join(BUILD, "src/cli") + ":" + os.environ["PATH"]})
                 self.assertEqual(script.returncode, 0, PROMISE.format(name) + script.stderr)
-                self.expect_nothing(name, missing(*(each.outcome("export")[1].splitlines() for each in (service, other))))
+                self.expect_nothing(name, missing(*(
+                    [line for line in each.outcome("export")[1].splitlines() if not line.startswith(("# clusport", "# end"))]
+                    for each in (service, other))))
 
                 code, _, error = other.outcome("backup", "--restore", path)
                 self.assertEqual(code, 0, PROMISE.format(name) + error)

@@ -150,13 +150,20 @@ def make_export(version, _folder):
     yield version.run("export").stdout
 
 
+def sort_commands(script):
+    """The order of an export and its comments are not promised."""
+    return "\n".join(sorted(line for line in script.splitlines() if not line.startswith("#")))
+
+
 def read_everything(version, folder):
     """Yields what the commands print that read many objects."""
-    yield from make_export(version, folder)
+    yield from map(sort_commands, make_export(version, folder))
     for command in ("group depend pc \u0440\u0441", f"resource create s --group pc {DUMMY} fake=x", "resource depend s '([r] or [r ])'",
                     "resource depend r 'r '", "registry set K q 5 --type qword", "registry set K s \u00e4", "registry create K\\\\Sub"):
         run_json(version, command)
-    for command in "export", "export pc", "resource list", "group list", "node list", "registry list K":
+    for command in "export", "export pc":
+        yield sort_commands(version.run(*command.split()).stdout)
+    for command in "resource list", "group list", "node list", "registry list K":
         yield version.run(*command.split()).stdout
 
 

@@ -64,7 +64,7 @@ class ByName(CliTest):
         self.done(*SHOP, "group", "delete", "web", "--recursive")
         subprocess.run(["sh"], input=script, text=True, check=True, stdout=subprocess.DEVNULL,
                        env=dict(os.environ, CLUSPORT_CLUSTER="testcluster"))
-        self.assertEqual(self.node.clusport("export"), script)
+        self.assertEqual(self.node.clusport("export"), script.replace("group online", "group offline"))
 
     def test_a_reader_gets_the_status(self):
         reader = self.spawn(*SHOP, "status", KRB5CCNAME=self.realm.ccache("bob"))
@@ -202,6 +202,14 @@ class ByName(CliTest):
         for command in "group delete web --recursive", "resource delete page", "resource owners page node4", "resource move page --group web":
             self.assertIn("may only", self.refused(1, "--cluster", "node4", *command.split()))
         self.assertEqual(node.clusport("status"), before)
+
+    def test_an_operator_exports_as_a_reader(self):
+        node = self.add_node(4, "operate").start()
+        node.clusport("group", "create", "web")
+        node.clusport("resource", "create", "app", "--group", "web", "--type", "Generic Application", "CommandLine=sleep 9")
+        export = run("--cluster", "node4", "export")
+        self.assertEqual((export.returncode, "'app'" in export.stdout, "# end" in export.stdout), (0, True, False))
+        self.assertRegex(export.stderr, "only administrators can read them: .*CommandLine")
 
     def test_a_watch_says_that_its_ticket_was_replaced(self):
         watch = self.spawn(*SHOP, "watch", "--since", "0", "--filter", "group.added", KRB5CCNAME=self.realm.kinit("alice", name="shared"))

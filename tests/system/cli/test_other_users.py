@@ -290,6 +290,7 @@ class Output(OtherUsers):
             self.assertEqual([text for text in self.public_texts(name) if "Tr0ub4dor" in text], [])
             self.assertIn("Tr0ub4dor", self.done("resource", "show", name))
         self.assertRegex(self.read("export"), "left out of 'app'.*CommandLine.*CheckCommand")
+        self.assertEqual(["\n# end" in script for script in (self.read("export"), self.done("export"))], [False, True])
 
 
 class Files(OtherUsers):
