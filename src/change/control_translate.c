@@ -7,9 +7,11 @@
 
 #include "base/text.h"
 #include "change/plain_value.h"
-#include "clusapi.h"
+#include "clusport.h"
 
 /* ---- shape of a buffer ---- */
+
+#define WITHOUT_OBJECT ((1u << CLUSCTL_OBJECT_SHIFT) - 1)
 
 /* The table has a line for each control code whose buffers contain text. The codes are without the
  * bits of the object. */
@@ -74,9 +76,8 @@ static const struct {
     {CLCTL_VALIDATE_PATH, SHAPE_TEXT, SHAPE_BYTES},
     {CLCTL_VALIDATE_NETNAME, SHAPE_TEXT, SHAPE_BYTES},
     {CLCTL_VALIDATE_DIRECTORY, SHAPE_TEXT, SHAPE_BYTES},
+    {CLUSPORT_CLUSTER_GET_GROUP_PROPERTY_FMTS & WITHOUT_OBJECT, SHAPE_BYTES, SHAPE_PROPERTIES},
 };
-
-#define WITHOUT_OBJECT ((1u << CLUSCTL_OBJECT_SHIFT) - 1)
 
 enum shape control_in_shape(uint32_t code)
 {

@@ -49,6 +49,31 @@ DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpszResourceName,
     return object_ask(group, &private_op_CreateResourceWithProperties, &a, &arena);
 }
 
+DWORD WINAPI ClusportCheckCreation(HCLUSTER hCluster, LPCWSTR lpszName, LPCWSTR lpszResourceType,
+                                   const void *lpCommon, DWORD cbCommon, const void *lpPrivate,
+                                   DWORD cbPrivate)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {};
+    _cleanup_(buffer_fini) struct buffer common = {};
+    _cleanup_(buffer_fini) struct buffer private_ = {};
+    struct private_CheckCreation a = {.type_name = ""};
+    DWORD error = cluster ? api_text(lpszName, &a.name, &arena) : ERROR_INVALID_HANDLE;
+    if (error == ERROR_SUCCESS && lpszResourceType)
+        error = api_text(lpszResourceType, &a.type_name, &arena);
+    if (error == ERROR_SUCCESS)
+        error = api_property_list(lpCommon, cbCommon, &common);
+    if (error == ERROR_SUCCESS)
+        error = api_property_list(lpPrivate, cbPrivate, &private_);
+    if (error != ERROR_SUCCESS)
+        return error;
+    a.common = (struct rpc_bytes){.data = common.data, .size = (uint32_t)common.size};
+    a.private_ = (struct rpc_bytes){.data = private_.data, .size = (uint32_t)private_.size};
+    return object_ask(cluster, &private_op_CheckCreation, &a, &arena);
+}
+
 DWORD WINAPI ClusportCheckResource(HCLUSTER hCluster, LPCWSTR lpszResourceType,
                                    const void *lpPrivate, DWORD cbPrivate)
 {

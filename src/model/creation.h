@@ -21,5 +21,7 @@ uint32_t creation_read_with_type(const struct model *m, const struct model_comma
 /* Checks the list of c->common or c->private_. Returns a Win32 code. */
 uint32_t creation_check_list(const struct model *m, const struct creation *c,
                              const struct model_command *set);
+/* Returns the Win32 code with which a new group or resource would be refused for its name. */
+uint32_t creation_check_name(const struct model *m, enum object_type type, const char *name);
 
 #endif

@@ -265,6 +265,22 @@ static const struct model_command *find_refused_list(const struct model *m,
     return creation_check_list(m, c, &c->common) == code ? &c->common : NULL;
 }
 
+static char *take_explanation(struct buffer *b, const struct model_command *in, uint32_t code)
+{
+    if (b->size == 0)
+        return explain_limit(in, code);
+    return buffer_append(b, "", 1) < 0 ? NULL : (char *)buffer_take(b, &(size_t){0});
+}
+
+char *explain_refused_list(const struct model *m, const struct object *o,
+                           const struct model_command *in, uint32_t code)
+{
+    _cleanup_(buffer_fini) struct buffer b = {0};
+    if (code != ERR_NOT_ENOUGH_QUOTA)
+        explain_property(&b, m, o, in, code);
+    return take_explanation(&b, in, code);
+}
+
 char *explain_refusal(const struct model *m, const struct model_command *in, uint32_t code)
 {
     const struct resource *rival = code == ERR_SHARING_VIOLATION ? command_find_rival(m, in) : NULL;
@@ -275,15 +291,10 @@ char *explain_refusal(const struct model *m, const struct model_command *in, uin
         return NULL;
     struct creation c;
     const struct model_command *list = find_refused_list(m, in, code, &c);
-    if (!list)
-        explain_code(&b, m, in, code);
-    else if (code != ERR_NOT_ENOUGH_QUOTA)
-        explain_property(&b, m, &c.draft.o, list, code);
-    if (b.size == 0)
-        return explain_limit(list ? list : in, code);
-    if (buffer_append(&b, "", 1) < 0)
-        return NULL;
-    return (char *)buffer_take(&b, &(size_t){0});
+    if (list)
+        return explain_refused_list(m, &c.draft.o, list, code);
+    explain_code(&b, m, in, code);
+    return take_explanation(&b, in, code);
 }
 
 static void describe_process(pid_t pid, char out[64])

@@ -9,6 +9,10 @@
  * judging by the current model. Returns NULL if it has nothing to add to the code. */
 char *explain_refusal(const struct model *m, const struct model_command *in, uint32_t code);
 
+/* Does the same for a list of properties, whose object need not be in the model. */
+char *explain_refused_list(const struct model *m, const struct object *o,
+                           const struct model_command *in, uint32_t code);
+
 /* Returns a malloc'ed sentence that names the limit which a refused command exceeds, or NULL if the
  * code means no limit. */
 char *explain_limit(const struct model_command *in, uint32_t code);

@@ -407,6 +407,17 @@ static uint32_t resource_private_formats(struct control *c)
                                                                           : ERR_SUCCESS;
 }
 
+/* A cluster may have no group that could answer. */
+static uint32_t group_common_formats(struct control *c)
+{
+    _cleanup_(property_table_fini) struct property_table table = {};
+    const struct group draft = {.o.type = OBJECT_GROUP};
+    int r = model_properties(c->model, &draft.o, PROPERTIES_COMMON, &table);
+    if (r == 0)
+        r = property_formats_encode(&table, &c->out);
+    return r < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+}
+
 /* Refuses a value that can never work, and logs one that is only doubtful. */
 static uint32_t check_documented(struct control *c, enum property_scope scope)
 {
@@ -527,6 +538,7 @@ static const struct {
     {CONTROL_STORAGE_GET_RESOURCEID, BIT(ON_TYPE), find_resource_of_path},
     {CONTROL_GET_STATE_CHANGE_TIME, BIT(ON_RESOURCE) | BIT(ON_GROUP), get_state_change_time},
     {CONTROL_GROUP_GET_LAST_MOVE_TIME, BIT(ON_GROUP), ask_for_move_time, .work = move_time},
+    {OWN_CONTROL_GET_GROUP_PROPERTY_FMTS, BIT(ON_CLUSTER), group_common_formats},
     {OWN_CONTROL_GET_TIMEOUTS, BIT(ON_RESOURCE), control_get_timeouts},
     {OWN_CONTROL_ACCEPT_DATA_LOSS,
      BIT(ON_RESOURCE) | BIT(ON_GROUP) | BIT(ON_NODE) | BIT(ON_CLUSTER), accept_data_loss},

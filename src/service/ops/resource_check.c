@@ -3,9 +3,12 @@
 #include <string.h>
 
 #include "agent/completeness.h"
+#include "engine/fixed_parameter.h"
+#include "model/creation.h"
+#include "service/explain.h"
 #include "service/node/node_work.h"
 
-/* Tells a client whether a resource would be complete, before it creates it. */
+/* Tells a client whether an object would be accepted and complete, before it creates it. */
 
 uint32_t check_new_resource(const struct node_question *q, struct buffer *answer)
 {
@@ -88,4 +91,59 @@ PRIVATE_OPERATION(CheckResource)
                                     .input_size = strlen(definition)};
     code = node_ask(r, own, &q, &c->call);
     return code ? code : REQUEST_PENDING;
+}
+
+/* ---- names and values ---- */
+
+static uint32_t check_list_of_draft(struct request *r, const struct object *draft,
+                                    enum command_kind kind, const struct rpc_bytes *list)
+{
+    const struct model *m = request_model(r);
+    const enum property_scope scope =
+        kind == COMMAND_SET_COMMON_PROPERTIES ? PROPERTIES_COMMON : PROPERTIES_PRIVATE;
+    const struct model_command set = {.kind = kind, .data = list->data, .size = list->size};
+    _cleanup_free_ char *reason = NULL;
+    if (!set.data || set.size == 0)
+        return ERR_SUCCESS;
+    uint32_t code = model_validate_properties(m, draft, scope, set.data, set.size);
+    if (code)
+        reason = explain_refused_list(m, draft, &set, code);
+    else
+        code = model_check_documented(m, draft, scope, set.data, set.size, &reason);
+    if (!code && scope == PROPERTIES_PRIVATE)
+        code = fixed_parameter_check(m, draft, set.data, set.size, &reason);
+    if (code && reason)
+        request_explain(r, "%s", reason);
+    return code;
+}
+
+/* An agent becomes a type with its first resource, and then demands nothing of the values. */
+PRIVATE_OPERATION(CheckCreation)
+{
+    const struct model *m = request_model(r);
+    struct resource_type future = {
+        .o = {.type = OBJECT_RESOURCE_TYPE, .name = (char *)a->type_name}};
+    const struct resource_type *type = model_resource_type(m, a->type_name);
+    struct group group = {.o = {.type = OBJECT_GROUP, .id = "", .name = (char *)a->name}};
+    const struct resource resource = {.o = {.type = OBJECT_RESOURCE,
+                                            .id = "",
+                                            .name = (char *)a->name,
+                                            .state = RESOURCE_OFFLINE},
+                                      .group = &group,
+                                      .resource_type =
+                                          type ? (struct resource_type *)type : &future,
+                                      .verified = true};
+    const struct object *draft = *a->type_name ? &resource.o : &group.o;
+    uint32_t code = request_check_access(r, ACCESS_ALL);
+    if (code || !model_cluster(m))
+        return code ? code : ERR_CLUSTER_NODE_NOT_READY;
+    code = creation_check_name(m, draft->type, a->name);
+    _cleanup_free_ char *reason =
+        code ? explain_limit(&(struct model_command){.kind = COMMAND_CREATE_GROUP}, code) : NULL;
+    if (reason)
+        request_explain(r, "%s", reason);
+    if (!code)
+        code = check_list_of_draft(r, draft, COMMAND_SET_COMMON_PROPERTIES, &a->common);
+    return code ? code
+                : check_list_of_draft(r, draft, COMMAND_SET_PRIVATE_PROPERTIES, &a->private_);
 }

@@ -275,7 +275,7 @@ static void test_every_operation(_unused_ void **state)
                 round_trip(op, RPC_OUT);
             }
         }
-    assert_int_equal(count, 218);
+    assert_int_equal(count, 219);
     assert_null(rpc_interface_op(&rpc_cmrp, 80));
     assert_null(rpc_interface_op(&rpc_cmrp, 60000));
 }
