@@ -110,6 +110,7 @@ _clusport() {
     *)
         case $command in
         '') choices=$(_clusport_commands) ;;
+        apply) [[ $cur == -* ]] || { _filedir; return; } ;;
         backup) [[ $cur == -* ]] || { _filedir -d; return; } ;;
         export | check) choices=$(_clusport_names group) ;;
         history | why) [ -n "$verb" ] || choices=$(_clusport_names group; _clusport_names resource; _clusport_names node) ;;
@@ -154,6 +155,7 @@ _clusport() {
         case $command in
         # Their usage leaves out the rare options.
         group | resource) choices+=$'\n--all\n--any\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
+        apply) choices+=$'\n--reason\n--accept-data-loss\n'$(_clusport_options apply) ;;
         ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
         ;;

@@ -31,6 +31,9 @@ fuzz_targets = {
   'resutils': [[resutils_w16_dep, clusapi_w16_dep, base_dep], []],
   'descriptor': [base_dep, files('../../src/service/security_descriptor.c', '../../src/lib/descriptor_size.c')],
 }
+if is_variable('cli_lib')
+  fuzz_targets += {'apply': [declare_dependency(link_with: cli_lib, dependencies: cli_dependencies), []]}
+endif
 if has_adapter
   fuzz_targets += {'report': [report_dep, []]}
 endif

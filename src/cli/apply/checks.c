@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/apply/checks.h"
+
+#include "cli/apply/effects.h"
+#include "cli/objects/object.h"
+#include "cli/objects/type_definition.h"
+#include "cli/session/answer.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
+
+/* A preview sees the cluster as it is, without the plan's other steps. So it is asked only where
+ * those cannot change whether the request is refused. */
+
+/* Says which resources of the files a preview's actions count for. */
+enum preview_use {
+    USE_ALL,
+    USE_FOR_STATE,   /* none: their starts and stops follow from the new dependencies */
+    USE_FOR_RESTART, /* the same holds for restarts, except of those that get new properties */
+};
+
+static void keep_previewed_actions(struct plan *p, const json_t *preview, enum preview_use use)
+{
+    if (*json_text_field(preview, "warning"))
+        cli_note(p->cli, "warning: %s", json_text_field(preview, "warning"));
+    JSON_FOREACH (action, json_object_get(preview, "actions")) {
+        struct plan_object *r = map_get(p->resources_by_name, json_text_field(action, "resource"));
+        const bool is_restart = json_has_text(action, "action", "restart");
+        if (r && r->wanted && use == USE_FOR_RESTART && is_restart)
+            r->restarts_itself |= is_reconfigured(r);
+        else if (!r || (!r->stops && (!r->wanted || use != USE_FOR_STATE)))
+            json_array_append(p->other_actions, action);
+    }
+}
+
+/* Takes the preview, which is NULL after the error. Returns 0 or an exit code. */
+static int judge_planned_request(struct plan *p, json_t *preview, DWORD error, enum preview_use use,
+                                 const char *what)
+{
+    if (preview)
+        keep_previewed_actions(p, preview, use);
+    json_decref(preview);
+    if (preview)
+        return 0;
+    if (error != ERROR_CAN_NOT_COMPLETE)
+        return cli_fail(p->cli, error, "cannot %s", what);
+    if (p->cli->request.is_safe)
+        return cli_fail(p->cli, error, "--safe cannot predict what happens if it is to %s", what);
+    cli_note(p->cli,
+             "warning: the plan may lack restarts, stops and moves: there is no preview "
+             "of the request to %s",
+             what);
+    return 0;
+}
+
+static int check_planned_change(struct plan *p, const struct cli_object *o, CLUSPORT_CHANGE change)
+{
+    DWORD error = ERROR_SUCCESS;
+    _cleanup_free_ char *what =
+        formatted_text("change %s '%s'", object_type_word(o->type), o->name);
+    json_t *preview = fetch_change_preview(o->handle, change, &error);
+    return judge_planned_request(p, preview, error, USE_ALL, what);
+}
+
+static int check_planned_state(struct plan *p, const struct cli_object *o, CLUSPORT_REQUEST request)
+{
+    DWORD error = ERROR_SUCCESS;
+    _cleanup_free_ char *what =
+        formatted_text("%s %s '%s'", request == ClusportRequestOnline ? "start" : "stop",
+                       object_type_word(o->type), o->name);
+    json_t *preview = fetch_preview(o->handle, request, NULL, &error);
+    /* The request waits for an earlier one, and its preview does not. */
+    return !preview && error == ERROR_INVALID_STATE && !cli_object_is(o, "Online") &&
+                   !cli_object_is(o, "Offline")
+               ? 0
+               : judge_planned_request(p, preview, error, USE_FOR_STATE, what);
+}
+
+/* ---- objects ---- */
+
+static int check_completeness(struct plan *p, const struct plan_object *r,
+                              const struct property_arguments *all)
+{
+    _cleanup_free_ char *missing =
+        r->wanted->is_unchecked ? NULL : ask_what_is_missing(p->cli, r->wanted->type, all);
+    return missing ? cli_usage(p->cli, "'%s': %s", r->name, missing) : 0;
+}
+
+static int check_new_object(struct plan *p, const struct plan_object *o)
+{
+    _cleanup_free_ WCHAR *name = wide_from_text(o->name);
+    _cleanup_free_ WCHAR *type = wide_from_text(o->wanted->type);
+    const DWORD r = ClusportCheckCreation(p->cli->cluster, name, type, o->common.list,
+                                          o->common.list_size, o->own.list, o->own.list_size);
+    if (r != ERROR_SUCCESS)
+        return cli_fail(p->cli, r, "cannot create %s '%s'", object_type_word(o->kind), o->name);
+    return o->group ? check_completeness(p, o, &o->own) : 0;
+}
+
+static bool changes_configuration_of_group(const struct plan_object *g)
+{
+    PLAN_FOREACH(r, g->members)
+    if (r->details || !r->present || r->stops)
+        return true;
+    return g->details;
+}
+
+static int check_present_object(struct plan *p, const struct plan_object *o)
+{
+    _cleanup_object_ struct cli_object open = cli_object_open(p->cli, o->kind, o->name);
+    int exit_code = open.handle ? 0 : EXIT_ERROR;
+    const struct property_arguments own = o->group ? (struct property_arguments){} : o->own;
+    if (exit_code == 0 && (o->common.list || own.list))
+        exit_code = check_planned_change(p, &open,
+                                         (CLUSPORT_CHANGE){.dwKind = ClusportChangeProperties,
+                                                           .lpCommon = o->common.list,
+                                                           .cbCommon = o->common.list_size,
+                                                           .lpPrivate = own.list,
+                                                           .cbPrivate = own.list_size});
+    if (exit_code == 0 && o->changes_owners) {
+        _cleanup_(close_named_nodes) HNODE *nodes =
+            open_named_nodes(p->cli, (int)o->owners.count, (char **)o->owners.items);
+        const CLUSPORT_CHANGE change = {.dwKind = ClusportChangeOwners,
+                                        .phOthers = (HANDLE *)nodes,
+                                        .cOthers = (DWORD)o->owners.count};
+        exit_code = nodes ? check_planned_change(p, &open, change) : EXIT_ERROR;
+    }
+    /* For one that is up, the preview of the parameters has the service's own guard. */
+    if (exit_code == 0 && o->whole.list && !o->is_up)
+        exit_code = check_completeness(p, o, &o->whole);
+    if (exit_code == 0 && o->stops && !(o->group && o->group->stops))
+        exit_code = check_planned_state(p, &open, ClusportRequestOffline);
+    if (exit_code == 0 && o->starts && !(o->group && starts_as_a_whole(o->group)) &&
+        (o->group || starts_as_a_whole(o)) &&
+        !changes_configuration_of_group(o->group ? o->group : o))
+        exit_code = check_planned_state(p, &open, ClusportRequestOnline);
+    return exit_code;
+}
+
+static int check_planned_objects(struct plan *p, struct plan_list all)
+{
+    PLAN_FOREACH(o, all)
+    {
+        const bool has_request = o->common.list || (o->own.list && !o->group) || o->whole.list ||
+                                 o->changes_owners || o->starts || o->stops;
+        complain_about(plan_place(o));
+        const int exit_code = !o->present   ? check_new_object(p, o)
+                              : has_request ? check_present_object(p, o)
+                                            : 0;
+        if (exit_code != 0)
+            return exit_code;
+    }
+    return 0;
+}
+
+/* ---- parameters ---- */
+
+static int check_planned_parameters(struct plan *p)
+{
+    DWORD count;
+    _cleanup_free_ CLUSPORT_PARAMETERS *parts = list_planned_parameters(p->resources, true, &count);
+    if (count == 0)
+        return 0;
+    char *text = NULL;
+    const DWORD r = ClusportPreviewReconfigure(p->cli->cluster, parts, count, &text);
+    json_t *preview = r == ERROR_SUCCESS ? or_exit(json_loads(text, 0, NULL)) : NULL;
+    const int exit_code =
+        judge_planned_request(p, preview, r, USE_FOR_RESTART, "change the private properties");
+    LocalFree(text);
+    return exit_code;
+}
+
+int plan_check(struct plan *p)
+{
+    int exit_code = check_planned_objects(p, p->groups);
+    if (exit_code == 0)
+        exit_code = check_planned_objects(p, p->resources);
+    complain_about(NO_PLACE);
+    return exit_code ? exit_code : check_planned_parameters(p);
+}

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_APPLY_CHECKS_H
+#define CLI_APPLY_CHECKS_H
+
+#include "cli/apply/plan.h"
+
+/* Lets the service check or preview each request of the plan, and notes what would restart. That
+ * needs an administrator. Returns 0, or an exit code after a message. */
+[[nodiscard]] int plan_check(struct plan *p);
+
+#endif

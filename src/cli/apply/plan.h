@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_APPLY_PLAN_H
+#define CLI_APPLY_PLAN_H
+
+#include <jansson.h>
+
+#include "cli/apply/wanted.h"
+#include "cli/objects/configuration.h"
+#include "cli/objects/property_arguments.h"
+
+/* `clusport apply` has one plan, which these files fill and use in this order:
+ *
+ *   script.c, wanted.c  read the files
+ *   plan.c              pairs their objects with those of the cluster, and sorts them
+ *   compare.c           finds what differs, with values.c for the properties
+ *   effects.c           decides what starts, stops and restarts, and in which order
+ *   checks.c            asks the service what it would refuse, and what it would restart
+ *   print.c             prints the plan
+ *   carry_out.c         sends the requests of requests.c in their order, and waits
+ *
+ * Each run plans from the cluster as it is, so it also finishes a run that was killed. */
+
+struct plan_link {
+    struct plan_object *provider;
+    bool is_alternative; /* "or" joins it with the link before it */
+};
+
+struct plan_list {
+    struct plan_object **items;
+    size_t count, capacity;
+};
+
+/* A group, or a resource of a group that the files name. */
+struct plan_object {
+    enum cli_object_type kind;
+    const char *name;                        /* as the cluster spells it */
+    const struct wanted_object *wanted;      /* NULL unless a line creates it */
+    const struct configured_object *present; /* NULL if it is new */
+    struct plan_object *group;               /* of a resource */
+    struct plan_list members;                /* of a group; providers come first */
+    struct plan_link *links;                 /* what it will depend on */
+    size_t link_count;
+    unsigned depth; /* the length of its longest chain of links */
+
+    /* The state of a resource. One that is up is neither Offline nor Failed. */
+    bool is_online, is_up, has_failed;
+
+    /* These are the differences. */
+    bool is_leftover; /* it is missing from a group of the files, or a line deletes it */
+    struct property_arguments common, own; /* their lists are NULL if nothing changes */
+    struct property_arguments whole;       /* all private properties, if some may be missing */
+    bool changes_links, changes_owners;
+    struct name_list owners; /* the nodes of its line; with --any a group has none */
+    bool needs_restart;      /* it runs with other properties than it has */
+    json_t *details;         /* all that for print.c, without secrets; or NULL */
+
+    /* These are the effects. */
+    bool runs;      /* it should run afterwards */
+    bool is_barred; /* a line stops it, or a provider that it needs */
+    bool starts, stops, retries;
+    bool restarts_itself; /* the service's preview says so */
+    bool restarts;        /* for that reason, or with a provider */
+    bool is_early;        /* it starts before anything that runs is touched */
+    bool is_late;         /* it cannot, because it needs a resource that restarts */
+    bool links_late;      /* it is up, and gets a provider that is not online by then */
+    bool is_held;         /* so its restart is a stop, and a start after that provider's */
+    bool stops_early;     /* before the restarts; a leftover does only if it would restart too */
+
+    bool has_gone_wrong; /* a wait for a resource of this group has failed */
+};
+
+struct plan {
+    struct cli *cli;
+    const struct wanted *wanted;
+    bool prunes;
+    struct configuration present;
+    struct map *groups_by_name, *resources_by_name;
+    struct plan_list groups;    /* all; a group comes after those that it starts after */
+    struct plan_list resources; /* the members of these groups, in their order */
+    json_t *not_compared;       /* the properties that a reader does not get */
+    json_t *other_actions;      /* from previews, for what effects.c does not foresee */
+};
+
+#define PLAN_FOREACH(each, list)                                                                   \
+    for (struct plan_object **each##_at = (list).items, *each;                                     \
+         each##_at && each##_at < (list).items + (list).count && (each = *each##_at); each##_at++)
+
+/* Reads the cluster. Returns 0, or an exit code after a message. The caller sets the first three
+ * fields, and calls apply_plan_fini() in both cases. */
+[[nodiscard]] int plan_read(struct plan *p);
+void apply_plan_fini(struct plan *p);
+
+/* Returns the index after the alternatives of which the link `first` is the first. */
+size_t plan_clause_end(const struct plan_object *o, size_t first);
+/* Returns a malloc'ed expression of the links. With `keeps`, it has only the clauses with a provider
+ * that this accepts. */
+char *plan_expression(const struct plan_object *r, bool (*keeps)(const struct plan_object *));
+/* Takes the reference. */
+void plan_add_detail(struct plan_object *o, json_t *detail);
+/* Returns the place of the line that creates the object, or none. */
+struct place plan_place(const struct plan_object *o);
+
+static inline const struct configured_resource *present_resource(const struct plan_object *r)
+{
+    return r->present ? container_of(r->present, const struct configured_resource, o) : NULL;
+}
+
+static inline bool is_wanted_now(const struct plan_object *o)
+{
+    return o->present && o->present->is_wanted;
+}
+
+#endif

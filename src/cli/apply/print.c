@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/apply/print.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "cli/apply/effects.h"
+#include "cli/objects/group_details.h"
+#include "cli/objects/object.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
+
+/* ---- JSON ---- */
+
+static json_t *plan_object_to_json(const struct plan_object *o)
+{
+    return or_exit(json_pack("{s:s, s:s, s:s*}", "kind", object_type_word(o->kind), "name", o->name,
+                             "group", o->group ? o->group->name : NULL));
+}
+
+static void add_planned_change(const struct plan *p, const struct plan_object *o, json_t *plan)
+{
+    if (o->present && !o->details && !o->is_leftover)
+        return;
+    json_t *entry = plan_object_to_json(o);
+    if (o->is_leftover && !p->prunes) {
+        json_push(json_object_get(plan, "leftovers"), entry);
+        return;
+    }
+    json_put(entry, "change",
+             json_string(o->is_leftover ? "delete"
+                         : o->present   ? "update"
+                                        : "create"));
+    if (!o->present && o->group)
+        json_put(entry, "type", json_string(o->wanted->type));
+    json_put(entry, "details", o->details ? json_incref(o->details) : json_array());
+    json_push(json_object_get(plan, "changes"), entry);
+}
+
+/* Several previews may have the same action. */
+static void add_planned_action(json_t *actions, json_t *seen, const char *action,
+                               const char *resource, const char *group)
+{
+    _cleanup_free_ char *key = formatted_text("%s %s\n%s", action, resource ? resource : "", group);
+    if (json_object_get(seen, key))
+        return;
+    json_put(seen, key, json_true());
+    json_push(actions, json_pack("{s:s, s:s?, s:s}", "action", action, "resource", resource,
+                                 "group", group));
+}
+
+static json_t *list_planned_actions(const struct plan *p)
+{
+    json_t *actions = or_exit(json_array());
+    json_auto_t *seen = or_exit(json_object());
+    PLAN_FOREACH(g, p->groups)
+    {
+        bool has_member_action = false;
+        PLAN_FOREACH(r, g->members)
+        {
+            const char *action = r->stops                  ? "stop"
+                                 : r->restarts             ? "restart"
+                                 : r->starts || r->retries ? "start"
+                                                           : NULL;
+            if (action)
+                add_planned_action(actions, seen, action, r->name, g->name);
+            has_member_action |= action != NULL;
+        }
+        if ((g->starts || g->stops) && !has_member_action)
+            add_planned_action(actions, seen, g->starts ? "start" : "stop", NULL, g->name);
+    }
+    JSON_FOREACH (a, p->other_actions)
+        add_planned_action(actions, seen, json_text_field(a, "action"),
+                           json_text_field(a, "resource"), json_text_field(a, "group"));
+    return actions;
+}
+
+json_t *plan_to_json(const struct plan *p)
+{
+    json_t *plan = or_exit(json_pack("{s:i, s:[], s:o, s:[], s:O, s:[]}", "version", 1, "changes",
+                                     "actions", list_planned_actions(p), "leftovers",
+                                     "not_compared", p->not_compared, "other_groups"));
+    PLAN_FOREACH(g, p->groups)
+    {
+        add_planned_change(p, g, plan);
+        PLAN_FOREACH(r, g->members)
+        add_planned_change(p, r, plan);
+        if (!g->wanted && !g->is_leftover && strcmp(g->name, CORE_GROUP) != 0)
+            json_push(json_object_get(plan, "other_groups"), json_string(g->name));
+    }
+    json_put(plan, "differs",
+             json_boolean(json_array_size(json_object_get(plan, "changes")) > 0 ||
+                          json_array_size(json_object_get(plan, "actions")) > 0 ||
+                          json_array_size(json_object_get(plan, "leftovers")) > 0));
+    return plan;
+}
+
+/* ---- text ---- */
+
+_printf_(1, 2) static void print_plan_line(const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    _cleanup_free_ char *line = vformatted_text(format, args);
+    va_end(args);
+    _cleanup_free_ char *safe = escape_controls(line, "");
+    puts(safe);
+}
+
+static void print_planned_detail(const json_t *detail)
+{
+    const char *part = json_text_field(detail, "part"), *name = json_text_field(detail, "property");
+    const char *old = json_text_or_null(detail, "old"), *new = json_text_or_null(detail, "new");
+    const char *none = strcmp(part, "owners") == 0 ? "any" : "none";
+    if (strcmp(part, "restart") == 0)
+        print_plan_line("  runs with earlier properties");
+    else if (!*name)
+        print_plan_line("  %s: %s -> %s", part, old ? old : none, new ? new : none);
+    else if (json_is_set(detail, "hidden"))
+        print_plan_line("  %s %s (not shown)", json_text_field(detail, "change"), name);
+    else if (!new)
+        print_plan_line("  reset %s (was '%s')", name, old);
+    else if (old)
+        print_plan_line("  set %s to '%s' (was '%s')", name, new, old);
+    else
+        print_plan_line("  set %s to '%s'", name, new);
+}
+
+static void print_planned_change(const json_t *c)
+{
+    const char *change = json_text_field(c, "change"), *name = json_text_field(c, "name");
+    if (json_object_get(c, "type"))
+        print_plan_line("create resource '%s' in group '%s', of type '%s'", name,
+                        json_text_field(c, "group"), json_text_field(c, "type"));
+    else
+        print_plan_line("%s %s '%s'", change, json_text_field(c, "kind"), name);
+    JSON_FOREACH (detail, json_object_get(c, "details"))
+        print_planned_detail(detail);
+}
+
+int print_plan_text(const json_t *plan)
+{
+    const json_t *others = json_object_get(plan, "other_groups");
+    JSON_FOREACH (change, json_object_get(plan, "changes"))
+        print_planned_change(change);
+    JSON_FOREACH (a, json_object_get(plan, "actions")) {
+        if (*json_text_field(a, "resource"))
+            print_plan_line("%s '%s' of group '%s'", json_text_field(a, "action"),
+                            json_text_field(a, "resource"), json_text_field(a, "group"));
+        else
+            print_plan_line("%s group '%s'", json_text_field(a, "action"),
+                            json_text_field(a, "group"));
+    }
+    JSON_FOREACH (o, json_object_get(plan, "leftovers"))
+        print_plan_line("left over: %s '%s'; --prune deletes it", json_text_field(o, "kind"),
+                        json_text_field(o, "name"));
+    JSON_FOREACH (o, json_object_get(plan, "not_compared"))
+        print_plan_line("not compared: %s of '%s', which only administrators can read",
+                        json_text_field(o, "property"), json_text_field(o, "name"));
+    if (json_array_size(others) > 0) {
+        _cleanup_free_ char *names = join_some(others, FEW_NAMES);
+        print_plan_line("groups that the files do not name: %s", names);
+    }
+    if (!json_is_set(plan, "differs"))
+        puts(json_array_size(json_object_get(plan, "not_compared")) > 0 ? "nothing else differs"
+                                                                        : "nothing differs");
+    return flush_output();
+}

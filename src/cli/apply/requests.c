@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/apply/requests.h"
+
+#include "cli/apply/effects.h"
+#include "cli/objects/control.h"
+#include "cli/objects/object.h"
+#include "cli/request_options.h"
+#include "cli/requests/object_verbs.h"
+#include "cli/requests/waiting.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
+
+constexpr DWORD PENDING_PAUSE_MS = 100;
+
+/* `done` is the error that says that there was nothing to do. Returns 0 or an exit code. */
+static int judge_applied_request(const struct applying *a, DWORD r, DWORD done, const char *verb,
+                                 const struct plan_object *o)
+{
+    print_request_warning(a->cli, r);
+    if (r == ERROR_SUCCESS || r == ERROR_IO_PENDING || r == ERROR_RESOURCE_PROPERTIES_STORED) {
+        a->cli->has_changed = true;
+        return 0;
+    }
+    if (r == done)
+        return 0;
+    if (o)
+        cli_fail(a->cli, r, "cannot %s %s '%s'", verb, object_type_word(o->kind), o->name);
+    else
+        cli_fail(a->cli, r, "cannot %s", verb);
+    a->cli->has_changed |= r == ERROR_TIMEOUT; /* it may still happen */
+    return r == ERROR_TIMEOUT ? EXIT_TIMED_OUT : EXIT_ERROR;
+}
+
+static struct cli_object open_planned(const struct applying *a, const struct plan_object *o)
+{
+    return cli_object_open(a->cli, o->kind, o->name);
+}
+
+/* ---- configuration ---- */
+
+int request_creation(const struct applying *a, const struct plan_object *o)
+{
+    _cleanup_free_ WCHAR *name = wide_from_text(o->name);
+    if (!o->group) {
+        _cleanup_object_ struct cli_object g = {.group = CreateClusterGroup(a->cli->cluster, name)};
+        return judge_applied_request(a, g.handle ? ERROR_SUCCESS : GetLastError(),
+                                     ERROR_OBJECT_ALREADY_EXISTS, "create", o);
+    }
+    _cleanup_free_ WCHAR *type = wide_from_text(o->wanted->type);
+    _cleanup_object_ struct cli_object g = open_planned(a, o->group);
+    if (!g.handle)
+        return EXIT_ERROR;
+    const DWORD r = ClusportCreateResource(g.group, name, type, o->common.list, o->common.list_size,
+                                           o->own.list, o->own.list_size);
+    return judge_applied_request(a, r, ERROR_OBJECT_ALREADY_EXISTS, "create", o);
+}
+
+static int request_property_list(const struct applying *a, const struct plan_object *o,
+                                 const struct cli_object *open, DWORD code,
+                                 const struct property_arguments *values)
+{
+    return values->list ? judge_applied_request(
+                              a, send_control(open->handle, code, values->list, values->list_size),
+                              ERROR_SUCCESS, "change", o)
+                        : 0;
+}
+
+static int request_owners(const struct applying *a, const struct plan_object *o,
+                          const struct cli_object *open)
+{
+    const int count = (int)o->owners.count;
+    char **names = (char **)o->owners.items;
+    if (o->group)
+        return judge_applied_request(a, send_possible_owners(a->cli, open->resource, count, names),
+                                     ERROR_SUCCESS, "set the owners of", o);
+    _cleanup_(close_named_nodes) HNODE *nodes = open_named_nodes(a->cli, count, names);
+    return nodes
+               ? judge_applied_request(a, SetClusterGroupNodeList(open->group, (DWORD)count, nodes),
+                                       ERROR_SUCCESS, "set the owners of", o)
+               : EXIT_ERROR;
+}
+
+int request_settings(const struct applying *a, const struct plan_object *o)
+{
+    const bool has_lists = o->group ? o->present && o->common.list : o->common.list || o->own.list;
+    if (!has_lists && !o->changes_owners)
+        return 0;
+    _cleanup_object_ struct cli_object open = open_planned(a, o);
+    int exit_code = open.handle ? 0 : EXIT_ERROR;
+    if (exit_code == 0 && has_lists)
+        exit_code = request_property_list(a, o, &open,
+                                          o->group ? CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES
+                                                   : CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
+                                          &o->common);
+    if (exit_code == 0 && !o->group)
+        exit_code =
+            request_property_list(a, o, &open, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES, &o->own);
+    return exit_code == 0 && o->changes_owners ? request_owners(a, o, &open) : exit_code;
+}
+
+int request_dependencies(const struct applying *a, const struct plan_object *r,
+                         bool (*keeps)(const struct plan_object *))
+{
+    _cleanup_object_ struct cli_object open = open_planned(a, r);
+    _cleanup_free_ char *text = plan_expression(r, keeps);
+    _cleanup_free_ WCHAR *expression = wide_from_text(text);
+    if (!open.handle)
+        return EXIT_ERROR;
+    return judge_applied_request(a,
+                                 SetClusterResourceDependencyExpression(open.resource, expression),
+                                 ERROR_SUCCESS, "change the dependencies of", r);
+}
+
+static int request_order(const struct applying *a, const struct plan_object *g, const char *earlier,
+                         bool adds)
+{
+    _cleanup_object_ struct cli_object later = open_planned(a, g);
+    _cleanup_object_ struct cli_object first = cli_object_open(a->cli, CLI_GROUP, earlier);
+    if (!later.handle || !first.handle)
+        return EXIT_ERROR;
+    return judge_applied_request(a,
+                                 adds ? AddClusterGroupDependency(later.group, first.group)
+                                      : RemoveClusterGroupDependency(later.group, first.group),
+                                 adds ? ERROR_DEPENDENCY_ALREADY_EXISTS
+                                      : ERROR_DEPENDENCY_NOT_FOUND,
+                                 "change the order of", g);
+}
+
+int request_orders(const struct applying *a, const struct plan_object *g, bool adds)
+{
+    const struct name_list now = g->present ? g->present->providers : (struct name_list){};
+    int exit_code = 0;
+    for (size_t i = 0; i < (adds ? g->link_count : now.count) && exit_code == 0; i++) {
+        const char *name = adds ? g->links[i].provider->name : now.items[i];
+        bool is_in_both = false;
+        for (size_t k = 0; k < (adds ? now.count : g->link_count); k++)
+            is_in_both |= strcmp(name, adds ? now.items[k] : g->links[k].provider->name) == 0;
+        exit_code = is_in_both ? 0 : request_order(a, g, name, adds);
+    }
+    return exit_code;
+}
+
+int request_parameters(const struct applying *a, struct plan_list resources, bool has_early)
+{
+    DWORD count;
+    _cleanup_free_ CLUSPORT_PARAMETERS *parts =
+        list_planned_parameters(resources, has_early, &count);
+    return count == 0 ? 0
+                      : judge_applied_request(a, ClusportReconfigure(a->cli->cluster, parts, count),
+                                              ERROR_SUCCESS, "change the private properties", NULL);
+}
+
+/* ---- states ---- */
+
+static DWORD send_planned_state(const struct cli_object *o, bool is_online)
+{
+    if (o->type == CLI_GROUP)
+        return is_online ? OnlineClusterGroup(o->group, NULL) : OfflineClusterGroup(o->group);
+    return is_online ? OnlineClusterResource(o->resource) : OfflineClusterResource(o->resource);
+}
+
+/* A start is refused while anything that it needs is stopping, perhaps for a run that was killed.
+ * That may end between the refusal and the query, so one more attempt follows. */
+int request_state(const struct applying *a, const struct plan_object *o, bool is_online)
+{
+    _cleanup_object_ struct cli_object open = open_planned(a, o);
+    if (!open.handle)
+        return EXIT_ERROR;
+    DWORD r = send_planned_state(&open, is_online);
+    for (bool is_pending = true; r == ERROR_INVALID_STATE && is_pending;) {
+        json_auto_t *state = read_object_part(a->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
+                                              (o->group ? o->group : o)->name, ClusportPartState);
+        is_pending = state && strcmp(json_string_value(state), "Pending") == 0;
+        if (is_pending && deadline_left(a->deadline) == 0)
+            return report_unfinished_request(a->cli, o->name);
+        if (is_pending)
+            Sleep(PENDING_PAUSE_MS);
+        r = send_planned_state(&open, is_online);
+    }
+    return judge_applied_request(a, r, ERROR_SUCCESS, is_online ? "start" : "stop", o);
+}
+
+int await_planned_state(const struct applying *a, const struct plan_object *o, bool is_online)
+{
+    const struct cli_object named = {.type = o->kind, .name = o->name, .id = ""};
+    return wait_for_state_silently(a->cli, &named, is_online ? "Online" : "Offline",
+                                   deadline_left(a->deadline));
+}
+
+/* Pacemaker removes some groups with their last resource. */
+int request_deletion(const struct applying *a, const struct plan_object *o)
+{
+    _cleanup_object_ struct cli_object open = cli_object_find(a->cli->cluster, o->kind, o->name);
+    const DWORD r = !open.handle ? GetLastError()
+                    : o->group   ? DeleteClusterResource(open.resource)
+                                 : DeleteClusterGroup(open.group);
+    if (r == ERROR_RESOURCE_NOT_AVAILABLE || r == ERROR_GROUP_NOT_AVAILABLE)
+        return 0;
+    return judge_applied_request(a, r, o->group ? ERROR_RESOURCE_NOT_FOUND : ERROR_GROUP_NOT_FOUND,
+                                 "delete", o);
+}

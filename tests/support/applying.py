@@ -1,0 +1,214 @@
+# SPDX-License-Identifier: MIT
+"""What `clusport apply` must do on both engines. A test class with these checks
+calls prepare(), and lists in `kills` after how many events a run is killed."""
+
+import json
+import os
+import signal
+import subprocess
+
+from configurations import Configuration
+from files import read, write, write_script
+from harness import CLUSPORT, LIMIT, until
+
+APPLICATION = """echo "$1 $2" >>"${0%/*}/starts"
+[ "$2" != broken ] && exec sleep 9000"""
+GROUP = "clusport group create --or-update web"
+ONLINE = "clusport group online web"
+
+
+def depend(name, provider):
+    return f"clusport resource depend --or-update {name} '{provider}'"
+
+
+class Applying:
+    def prepare(self, folder, environment):
+        self.folder, self.variables = folder, environment
+        self.program = write_script(f"{folder}/app", APPLICATION)
+        write(f"{folder}/starts", "")
+        self.addCleanup(self.apply, 0, ["clusport group delete web --recursive"], "--prune")
+
+    def attempt_command(self, *words, **options):
+        return subprocess.run([CLUSPORT, *words], capture_output=True, text=True, timeout=3 * LIMIT,
+                              env=self.variables, **options)
+
+    def command(self, *words):
+        result = self.attempt_command(*words)
+        self.assertEqual(result.returncode, 0, f"{words}: {result.stdout}{result.stderr}")
+        return result.stdout
+
+    def field(self, kind, name, key):
+        return json.loads(self.command(kind, "show", name, "--format", "json"))[key]
+
+    def apply(self, code, lines, *options):
+        """`lines` is a whole file, or a list that gets an end line. Returns both outputs."""
+        text = lines if isinstance(lines, str) else "\n".join([*lines, "# end\n"])
+        result = self.attempt_command("apply", "--timeout", f"{2 * LIMIT}s", *options, "-", input=text)
+        self.assertEqual(result.returncode, code, f"{text}\n{result.stdout}{result.stderr}")
+        return result.stdout + result.stderr
+
+    def plan(self, code, lines, *options):
+        return json.JSONDecoder().raw_decode(self.apply(code, lines, "--format", "json", *options))[0]
+
+    def app(self, name, version=1, more="", group="web"):
+        return (f"clusport resource create --or-update {name} --group {group} --type "
+                f"'Generic Application' 'CommandLine={self.program} {name} {version}' {more}")
+
+    def take_starts(self):
+        starts = read(f"{self.folder}/starts").splitlines()
+        write(f"{self.folder}/starts", "")
+        return starts
+
+    def change(self, lines, starts, *options):
+        """The plan foresees exactly these starts, they happen in this order, and no drift stays."""
+        self.take_starts()
+        actions = self.plan(3, lines, "--dry-run", *options)["actions"]
+        self.assertCountEqual([a["resource"] for a in actions if a["action"] != "stop"],
+                              [start.split()[0] for start in starts])
+        self.assertTrue(self.plan(0, lines, *options)["changed"])
+        self.assertEqual(self.take_starts(), starts)
+        self.apply(0, lines, "--dry-run", *options)
+
+
+class Commits(Applying):
+    nodes = ["node1"]
+    seeds = range(1, 5)
+
+    def test_one_export_over_another(self):
+        def make(configuration):
+            for words in sum(configuration.commands(1), []):
+                self.command(*words)
+            return self.command("export", "--", *configuration.groups)
+
+        def remove(configuration):
+            for group in configuration.groups:
+                self.command("group", "delete", "--recursive", "--", group)
+
+        first = os.environ.get("CLUSPORT_SEED")
+        for seed in [int(first) + i for i in range(int(os.environ.get("CLUSPORT_ROUNDS", 1)))
+                     ] if first else self.seeds:
+            with self.subTest(CLUSPORT_SEED=seed):
+                old, new = related_configurations(seed, self.nodes)
+                script = make(new)
+                remove(new)
+                self.apply(0, make(old), "--dry-run")
+                # Owners and secrets change only with a line.
+                lines = [line.removeprefix("# ") for line in script.splitlines()[:-1]
+                         if line.startswith(("clusport", "nl=")) or " owners " in line]
+                lines += explicit_absences(old, new)
+                self.apply(0, lines, "--prune")
+                self.assertEqual(self.command("export", "--", *new.groups), script)
+                self.apply(0, script, "--dry-run", "--prune")
+                remove(new)
+                self.apply(0, lines)
+                self.assertEqual(self.command("export", "--", *new.groups), script)
+                remove(new)
+
+    def test_each_commit_restarts_what_it_must(self):
+        db, server = self.app("db", 2), self.app("server", 2)
+        self.change([GROUP, self.app("db"), self.app("server"), depend("server", "db"), ONLINE],
+                    ["db 1", "server 1"])
+        self.change([GROUP, db, server, depend("server", "db")], ["db 2", "server 2"])
+        with self.subTest("a reversed dependency, and a label"):
+            self.change([GROUP, db, server + "--unchecked team=blue", depend("db", "server")], [], "--safe")
+            self.change([GROUP, db, server, depend("server", "db")], [], "--safe")
+        with self.subTest("a new provider that needs a changed resource"):
+            lines = [GROUP, self.app("db", 3), self.app("cache"), self.app("server", 3),
+                     depend("cache", "db"), depend("server", "cache")]
+            self.assertIn("restart 'db'", self.apply(1, lines, "--safe"))
+            self.change(lines, ["db 3", "cache 1", "server 3"])
+        with self.subTest("a provider is replaced"):
+            lines = [GROUP, self.app("db", 3), self.app("other"), self.app("server", 3),
+                     depend("server", "other")]
+            self.change(lines, ["other 1"], "--prune")
+            self.assertCountEqual(self.field("group", "web", "resources"), ["db", "other", "server"])
+        with self.subTest("a resource is stopped, and its former dependent is not"):
+            self.change([*lines[:-1], "clusport resource offline other"], [])
+            self.assertEqual([self.field("resource", name, "state") for name in ("other", "server")],
+                             ["Offline", "Online"])
+            self.apply(0, self.command("export", "web"), "--dry-run")
+            self.change(lines, ["other 1"])
+
+    def test_a_failed_change_is_reverted(self):
+        good = [GROUP, self.app("server"), self.app("old"), ONLINE]
+        self.apply(0, good)
+        self.take_starts()
+        with self.subTest("a provider that fails leaves all else alone"):
+            for _ in range(2):
+                self.assertIn("'cache' failed", self.apply(3, [
+                    GROUP, self.app("server", 2), depend("server", "cache"),
+                    self.app("cache", "broken", "RestartAction=0")], "--prune"))
+                self.assertEqual(set(self.take_starts()), {"cache broken"})
+            self.change(good, [], "--prune")
+        with self.subTest("nothing is deleted after a failure"):
+            self.assertIn("'server' failed", self.apply(
+                3, [GROUP, self.app("server", "broken", "RestartAction=0")], "--prune"))
+            self.assertEqual(self.field("resource", "old", "state"), "Online")
+            self.apply(0, good)
+            self.assertEqual(self.field("group", "web", "state"), "Online")
+
+    def test_a_stopped_group_stays_so(self):
+        self.apply(0, [GROUP, self.app("server"), ONLINE])
+        self.command("group", "offline", "web", "--wait")
+        lines = [GROUP, self.app("server", 2), self.app("db"), depend("server", "db")]
+        self.change(lines, [])
+        self.change([*lines, ONLINE], ["db 1", "server 2"])
+        self.change([GROUP, self.app("server", 3), self.app("db"), "clusport group offline web"], [])
+        self.assertEqual(self.field("group", "web", "state"), "Offline")
+
+    def test_it_is_killed_and_run_again(self):
+        def site(n):
+            return [GROUP, self.app("db", n), self.app(f"cache{n}"), self.app("server", n), self.app(f"job{n}"),
+                    depend(f"cache{n}", "db"), depend("server", f"cache{n}")]
+        self.apply(0, [*site(0), ONLINE])
+        for n in self.kills:
+            path = f"{self.folder}/site"
+            write(path, "\n".join([*site(n), "# end\n"]))
+            revision = json.loads(self.command("status", "--format", "json"))["revision"]
+            with subprocess.Popen([CLUSPORT, "apply", "--prune", path], env=self.variables,
+                                  stdout=subprocess.DEVNULL) as process:
+                self.command("watch", "--since", str(revision), "--count", str(n))
+                process.send_signal(signal.SIGKILL)
+            with self.subTest(events=n):
+                self.apply(0, site(n), "--prune")
+                self.apply(0, site(n), "--prune", "--dry-run")
+                until(lambda: self.field("group", "web", "state") == "Online")
+                last = dict(start.split() for start in self.take_starts())
+                self.assertEqual([last["db"], last["server"], last[f"job{n}"]], [str(n), str(n), "1"])
+
+
+def related_configurations(seed, nodes):
+    """Returns two configurations of the same groups. A resource that both have keeps its group and
+    type, and no new one looks like a renamed one."""
+    class Other(Configuration):
+        def add_object(self, kind, name, before, options, settings):
+            if not self.terms:
+                self.random.seed(-seed - 0.5)
+                self.later = self.random.sample([*self.resources], len(self.resources))
+                self.groups_later = self.random.sample(self.groups, len(self.groups))
+            order = self.groups_later if kind == "group" else self.later
+            before = [other for other in order[:order.index(name)] if kind == "group" or
+                      self.resources[other][0] == self.resources[name][0]]
+            super().add_object(kind, name, before, options, settings)
+
+    old, new = Configuration(seed, nodes, " x", 9), Other(seed, nodes, " x", 9)
+    lacking = old if seed % 2 else new
+    name = lacking.random.choice([*lacking.resources])
+    del lacking.resources[name]
+    lacking.properties = [each for each in lacking.properties if each[:2] != ("resource", name)]
+    lacking.owners.pop(("resource", name), None)
+    lacking.terms = {key: [left for term in terms if (left := [
+        each for each in term if (key[0], each) != ("resource", name)])]
+        for key, terms in lacking.terms.items() if key != ("resource", name)}
+    return old, new
+
+
+def explicit_absences(old, new):
+    def line(kind, words, name, rest=""):
+        quoted = name.replace("'", "'\\''")
+        return f"clusport {kind} {words} -- '{quoted}' {rest}"
+    named = {(name, key) for _, name, _, key, _ in new.properties}
+    return ([line(kind, "owners --any", name) for kind, name in old.owners
+             if (kind, name) not in new.owners and (kind, name) in new.terms] +
+            [line(kind, "unset", name, key) for kind, name, _, key, _ in old.properties
+             if key == "Environment" and (name, key) not in named and name in new.resources])

@@ -1,0 +1,197 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`clusport apply` on one machine: what both engines do, and how it reads files and refuses mistakes."""
+
+import os
+
+from applying import GROUP, ONLINE, Applying, Commits, depend
+from commands import DUMMY, CliTest, run_shell
+from files import write
+from harness import LIMIT, main
+
+SECRET = "hunter2"
+
+
+class Machine(Applying, CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        self.service.start()
+        self.prepare(self.service.folder, self.service.environment)
+
+
+class BothEngines(Commits, Machine):
+    kills = [1, 4, 8, 12, 16, 20, 24, 30]
+
+
+class Files(Machine):
+    def test_mistakes_are_found_before_the_first_change(self):
+        self.apply(0, [GROUP, self.app("db"), self.app("server"), self.app("old"), ONLINE])
+        self.do("group create other", f"resource create job --group other {DUMMY}")
+        before = self.revision()
+        new, chain = f"clusport resource create new --group web {DUMMY}", [f"r{i}" for i in range(101)]
+        for code, message, *lines in [
+            (2, "this $ a meaning", "clusport resource set db Description=$HOME"),
+            (2, "this $ a meaning", 'clusport resource set db "Description=$nl"'),
+            (2, "this ` a meaning", 'clusport resource set db "Description=`id`"'),
+            (2, "this ~ a meaning", "clusport resource set db CurrentDirectory=~/x"),
+            (2, "this * a meaning", "clusport resource set db Description=*"),
+            (2, "this ; a meaning", "clusport group online web; true"),
+            (2, "closing quote", f"clusport resource set db 'Environment=A={SECRET}"),
+            (2, "declares nothing", f"export PASSWORD={SECRET}"),
+            (2, "declares nothing", "clusport resource delete old"),
+            (2, "needs quotes", f"clusport resource set db Environment=A=1 {SECRET}"),
+            (2, "does not fit its format", f"clusport resource set db \"Environment='A={SECRET}\""),
+            (2, "--secret would ask", "clusport resource set db --secret Environment"),
+            (2, "--host belongs", "clusport resource set db --unchecked --host=other"),
+            (2, "--dry-run belongs", "clusport resource set db Description=x --dry-run"),
+            (2, "did you mean 'Environment'", f"clusport resource set db Enviroment=A={SECRET}"),
+            (2, "another value at standard input:2", "clusport resource set DB commandline=other"),
+            (2, "names ignore case", self.app("DB", 2)),
+            (2, "no line creates the resource 'missing'", depend("db", "missing")),
+            (2, "names a resource that no line creates", depend("db", "[server] or [missing]")),
+            (2, "only `depend` line", depend("db", "[server]"), depend("db", "server")),
+            (2, "no line creates the group 'other'", "clusport group set other Priority=1"),
+            (2, "a cycle", depend("db", "server"), depend("server", "db")),
+            (2, "a cycle", "clusport group create a", "clusport group depend a web", "clusport group depend web a"),
+            (2, "at most 100 resources", *(new.replace("new", name) for name in chain), *map(depend, chain, chain[1:])),
+            (2, "of another group", "clusport group create a", self.app("x", group="a"), depend("x", "db")),
+            (2, "both online and offline", ONLINE, "clusport group offline web"),
+            (2, "a line that creates it", "clusport group delete web"),
+            (2, "a time like 30s", f"{new} RestartPeriod=soon"),
+            (2, "needs CommandLine", "clusport resource create new --group web --type 'Generic Application'"),
+            (2, "says whether something runs", "clusport resource set db --common PersistentState=0"),
+            (1, "from 0 to 2", f"{new} RestartAction=7"),
+            (1, "from 0 to 2", "clusport resource set server RestartAction=7"),
+            (1, "from 0 to 4999", "clusport group create a", "clusport group set a Priority=5000"),
+            (1, "no property 'Prio'", "clusport group create a", "clusport group set a Prio=1"),
+            (1, "is not one of", self.app("new", more="StopMode=all")),
+            (1, "is not one of", "clusport resource set server StopMode=all"),
+            (1, "not an IP address", "clusport resource create new --group web --type 'IP Address' Address=1.2.3 SubnetMask=24"),
+            (1, "in place of a password", f"{new} 'fake=password=***'"),
+            (1, "at most 256 characters", "clusport group create " + "x" * 257),
+            (1, "cannot use type", "clusport resource create new --group web --type ocf:heartbeat:Dumy"),
+            (1, "cannot use node 'node9'", "clusport group owners web node9"),
+            (1, "'base' does not exist", "clusport group depend web base"),
+            (1, "needs --recursive", "clusport group delete other"),
+            (1, "type cannot be changed", new.replace("new", "old")),
+            (1, "clusport resource move", new.replace("new", "job")),
+            (1, "clusport resource rename 'old' 'renamed'", self.app("old").replace(" old ", " renamed ", 1)),
+        ]:
+            with self.subTest(lines[0]):
+                said = self.apply(code, [GROUP, self.app("db", 2), self.app("server"), *lines], "--prune")
+                self.assertIn(message, said)
+                self.assertNotIn(SECRET, said)
+                if "server StopMode" not in lines[0]:  # one request checks the private properties of all resources
+                    self.assertRegex(said, r"^clusport: apply: standard input:\d+: ")
+        self.assertIn("could not run", self.apply(1, [
+            GROUP, self.app("new"), "clusport resource create db --group web --type 'Generic Application'"]))
+        self.assertEqual(self.revision(), before)
+
+    def test_only_a_whole_file_of_this_cluster_changes_a_group(self):
+        self.apply(0, [GROUP, self.app("db")])
+        script = self.done("export").replace("db 1", "db 2")
+        before = self.revision()
+        for size in range(len(script) - 1):
+            self.assertIn("printf '\\n# end\\n'", self.apply(2, script[:size], "--prune"))
+        self.assertIn("no line creates", self.apply(2, [], "--prune"))
+        other = script.replace("'testcluster'", "'staging'")
+        for text in other, other + script:
+            self.assertIn("cluster 'staging'", self.apply(1, text))
+        self.assertEqual(self.revision(), before)
+        self.apply(0, other.replace("'web'", "'copy'").replace("'db'", "'db2'"))
+        self.assertEqual(self.field("group", "copy", "resources"), ["db2"])
+
+    def test_a_file_means_the_same_to_a_shell_and_from_windows(self):
+        text = "\n".join([
+            "#!/bin/sh", "set -eu", "nl=$(printf '\\n.'); nl=${nl%.} # a line feed", "  " + GROUP + "  # ours",
+            "clusport group set web Priority=0x3e8 singlenode=1 Description=a#b\\ c\"\\$\\x\"'\\'",
+            f"clusport resource create a --group=web {DUMMY} \\", "\tfake='two", "lines'\"$nl\"\"$(printf '\\011')\" RestartPeriod=5m",
+            self.app("b", more="\"Environment=A=1 'B=2 3'\" WaitForExit=00 Description=K\u00e4se"), self.app("c"),
+            "clusport resource set --unchecked a Description=own", depend("c", "[A] OR [b]"), "", "# end  ", ""])
+        self.assertEqual(run_shell(input=text).returncode, 0)
+        script, path = self.done("export"), f"{self.folder}/file"
+        windows = text.replace("\n", "\r\n")
+        for data in text.encode(), text.strip().encode(), windows.encode("utf-8-sig"), windows.encode("utf-16"):
+            with open(path, "wb") as file:
+                file.write(data)
+            self.done("apply", "--dry-run", path)
+            self.do("group delete web --recursive", f"apply {path}")
+            self.assertEqual(self.done("export"), script)
+        with open(path, "wb") as file:
+            file.write(text.encode("latin-1"))
+        self.assertIn("file:9: the line is not UTF-8", self.refused(2, "apply", path))
+
+    def test_secrets_are_kept_and_never_shown(self):
+        lines = [GROUP, self.app("db", SECRET), f"clusport resource create share --group web {DUMMY}"]
+        secrets = f"{self.folder}/secrets"
+        write(secrets, f"clusport resource set db Environment=A={SECRET}\n"
+                       f"clusport resource set share fake=https://user:{SECRET}@host\n# end\n")
+        for options in ["--dry-run"], ["--dry-run", "--format", "json"], []:
+            said = self.apply(3 if options else 0, lines, secrets, *options)
+            self.assertNotIn(SECRET, said)
+            self.assertIn("Environment", said)
+        self.apply(0, lines, "--dry-run")
+        said = self.apply(0, [GROUP, self.app("db", 2, "Environment="), lines[2] + " fake=plain"])
+        self.assertIn("set CommandLine (not shown)", said)
+        self.assertNotIn(SECRET, said + self.done("export"))
+
+    def test_the_plan_as_json(self):
+        self.apply(0, [GROUP, self.app("db", more="StopSignal=INT"), self.app("old"), ONLINE])
+        self.do("group create other")
+        lines, before = [GROUP, self.app("db", more="RestartPeriod=1m")], self.revision()
+        usual = str(self.field("resource", "db", "common")["RestartPeriod"])
+        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "other_groups": ["other"],
+                "leftovers": [{"kind": "resource", "name": "old", "group": "web"}],
+                "actions": [{"action": "restart", "resource": "db", "group": "web"}],
+                "changes": [{"kind": "resource", "name": "db", "group": "web", "change": "update", "details": [
+                    {"part": "common", "property": "RestartPeriod", "change": "set", "old": usual, "new": "1m"},
+                    {"part": "private", "property": "StopSignal", "change": "reset", "old": "INT", "new": None}]}]}
+        self.assertEqual((self.plan(3, lines, "--dry-run"), self.revision()), (plan, before))
+        self.assertEqual(self.plan(0, lines), plan)
+        before = self.revision()
+        self.assertEqual([self.plan(3, lines, "--dry-run")["changed"], self.plan(0, lines)["changed"], self.revision()],
+                         [False, False, before])
+
+    def test_a_stored_property_gets_its_restart(self):
+        self.apply(0, [GROUP, self.app("db"), ONLINE])
+        self.done("resource", "set", "db", "StopSignal=INT")
+        self.change([GROUP, self.app("db", more="StopSignal=INT")], ["db 1"])
+
+    def test_groups_start_in_order_and_a_stopped_one_is_not_taken_along(self):
+        base = ["clusport group create base", self.app("db", group="base")]
+        self.addCleanup(self.do, "group offline base --wait")
+        lines = [GROUP, self.app("server"), "clusport group depend web base", *base, ONLINE]
+        self.change(lines, ["db 1", "server 1"])
+        self.do("group offline base --wait")
+        self.apply(0, lines, "--dry-run")
+        self.assertIn("would also start the stopped group 'base'", self.apply(1, [*lines, self.app("new")]))
+        self.change([GROUP, self.app("server"), self.app("new"), *base, "clusport group depend base web"], ["new 1"])
+        self.assertEqual([self.field("group", "base", key) for key in ("state", "starts_after")], ["Offline", ["web"]])
+
+    def test_a_group_is_deleted_only_by_its_line_with_prune(self):
+        self.apply(0, [GROUP, self.app("db"), self.app("server"), depend("server", "db"), ONLINE])
+        lines = ["clusport group delete web --recursive"]
+        self.assertIn("left over: group 'web'", self.apply(0, lines))
+        self.assertEqual(self.field("group", "web", "state"), "Online")
+        self.change(lines, [], "--prune")
+        self.refused(1, "group", "show", "web")
+
+    def test_two_at_once(self):
+        for version in range(3):
+            names = [f"r{i}" for i in range(version, version + 4)]
+            path = f"{self.folder}/site"
+            write(path, "\n".join([GROUP, *(self.app(name, version) for name in names), *map(depend, names, names[1:]), ONLINE, "# end"]))
+            both = [self.spawn("apply", "--prune", path) for _ in range(2)]
+            errors = [each.communicate(timeout=LIMIT)[1] for each in both]
+            self.assertEqual([each.returncode for each in both], [0, 0], errors)
+            self.assertCountEqual(self.take_starts(), [f"{name} {version}" for name in names])
+
+    def test_limits(self):
+        self.assertIn("more than 64 MiB", self.refused(1, "apply", "/dev/zero"))
+        self.assertIn("Is a directory", self.refused(1, "apply", os.curdir))
+        self.assertIn("at most 16384 objects", self.apply(1, [f"clusport group create g{i}" for i in range(17000)]))
+        self.assertIn("at most 4096", self.apply(2, [GROUP, "clusport group set web --unchecked" + " a=1" * 5000]))
+
+
+if __name__ == "__main__":
+    main()
