@@ -22,7 +22,7 @@
 
 /* Writes a sample for each object and state: 1 for the current state, 0 for the others. */
 static void put_state_metrics(const struct metrics_page *p, const char *object,
-                              const struct status_rows *rows)
+                              const struct labelled_rows *l)
 {
     char *metric = join_two("clusport_", object, "_state"),
          *help = join_two("Whether the ", object, " is in the state.");
@@ -31,36 +31,38 @@ static void put_state_metrics(const struct metrics_page *p, const char *object,
         const char *name = state_name(object, state);
         if (strcmp(name, "Unknown") == 0)
             continue;
-        STATUS_FOREACH (row, *rows)
-            metrics_put_sample(p, metric, strcmp(row->state, name) == 0, object, row->name, "group",
-                               row->parent, "state", name, NULL);
+        const struct metrics_column c = metrics_column_make(p, metric, l, "state", name);
+        STATUS_FOREACH (row, l->rows)
+            metrics_put_row(&c, row, strcmp(row->state, name) == 0);
     }
     free(help);
     free(metric);
 }
 
-static void put_health_metrics(const struct metrics_page *p, const struct status_rows *rows)
+static void put_health_metrics(const struct metrics_page *p, const struct labelled_rows *l)
 {
     static const char *const values[] = {"whole", "degraded", "down", "offline", "unknown"};
     metrics_put_header(p, "clusport_group_health", "gauge", "Whether the group has this health.");
-    for (size_t k = 0; k < ARRAY_SIZE(values); k++)
-        STATUS_FOREACH (row, *rows)
-            metrics_put_sample(p, "clusport_group_health", strcmp(row->health, values[k]) == 0,
-                               "group", row->name, "health", values[k], NULL);
+    for (size_t k = 0; k < ARRAY_SIZE(values); k++) {
+        const struct metrics_column c =
+            metrics_column_make(p, "clusport_group_health", l, "health", values[k]);
+        STATUS_FOREACH (row, l->rows)
+            metrics_put_row(&c, row, strcmp(row->health, values[k]) == 0);
+    }
 }
 
-static void put_group_metrics(const struct metrics_page *p, const struct status_rows *rows)
+static void put_group_metrics(const struct metrics_page *p, const struct labelled_rows *l)
 {
-    put_state_metrics(p, "group", rows);
-    put_health_metrics(p, rows);
+    put_state_metrics(p, "group", l);
+    put_health_metrics(p, l);
     metrics_put_header(p, "clusport_group_owner", "gauge",
                        "The node that has the group: always 1.");
-    STATUS_FOREACH (row, *rows)
+    STATUS_FOREACH (row, l->rows)
         metrics_put_sample(p, "clusport_group_owner", 1, "group", row->name, "node", row->owner,
                            NULL);
     metrics_put_header(p, "clusport_group_wanted_online", "gauge",
                        "Whether the group should be online (PersistentState).");
-    STATUS_FOREACH (row, *rows) {
+    STATUS_FOREACH (row, l->rows) {
         if (row->is_wanted != NOT_KNOWN)
             metrics_put_sample(p, "clusport_group_wanted_online", row->is_wanted == KNOWN_TRUE,
                                "group", row->name, NULL);
@@ -121,15 +123,15 @@ static void put_problem_metrics(const struct metrics_page *p, const struct clust
 
 static void put_resource_metrics(const struct metrics_page *p, const struct status_rows *rows)
 {
-    put_state_metrics(p, "resource", rows);
-    metrics_put_failures(p, rows);
-    metrics_put_header(p, "clusport_resource_last_check_timestamp_seconds", "gauge",
-                       "When the resource was last checked.");
+    _cleanup_(labelled_rows_fini) struct labelled_rows l = labelled_rows_make(rows, "resource");
+    put_state_metrics(p, "resource", &l);
+    metrics_put_failures(p, &l);
+    const struct metrics_column checks =
+        metrics_column_make(p, "clusport_resource_last_check_timestamp_seconds", &l, NULL, NULL);
+    metrics_put_header(p, checks.name, "gauge", "When the resource was last checked.");
     STATUS_FOREACH (row, *rows) {
         if (row->last_check_ms > 0)
-            metrics_put_sample(p, "clusport_resource_last_check_timestamp_seconds",
-                               (double)row->last_check_ms / 1000, "resource", row->name, "group",
-                               row->parent, NULL);
+            metrics_put_row(&checks, row, (double)row->last_check_ms / 1000);
     }
 }
 
@@ -178,6 +180,10 @@ static void put_port_metrics(const struct metrics_page *p, HCLUSTER cluster)
 static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster,
                                const struct cluster_status *s)
 {
+    _cleanup_(labelled_rows_fini) struct labelled_rows nodes =
+        labelled_rows_make(&s->nodes, "node");
+    _cleanup_(labelled_rows_fini) struct labelled_rows groups =
+        labelled_rows_make(&s->groups, "group");
     metrics_put_header(p, "clusport_revision", "gauge", "The number of the cluster's last change.");
     metrics_put_sample(p, "clusport_revision", (double)s->revision, NULL);
     if (s->has_quorum != NOT_KNOWN) {
@@ -193,14 +199,14 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster,
     put_problem_metrics(p, s);
     put_condition_metrics(p, s->problems);
     if (!s->is_stale) {
-        put_state_metrics(p, "node", &s->nodes);
+        put_state_metrics(p, "node", &nodes);
         metrics_put_outages(p, cluster, &s->nodes);
-        put_group_metrics(p, &s->groups);
+        put_group_metrics(p, &groups);
         put_risk_metrics(p, s);
         put_resource_metrics(p, &s->resources);
         put_promoted(p, &s->resources);
     }
-    metrics_put_incidents(p, cluster, s);
+    metrics_put_incidents(p, cluster, s, &groups);
     metrics_put_fencings(p, &s->nodes);
     put_port_metrics(p, cluster);
 }

@@ -173,23 +173,23 @@ void metrics_events_stop(void)
 
 /* ---- writing ---- */
 
-static void put_resource_counter(const struct metrics_page *p, const struct status_rows *rows,
+static void put_resource_counter(const struct metrics_page *p, const struct labelled_rows *l,
                                  const char *metric, const char *key, const char *help)
 {
+    const struct metrics_column c = metrics_column_make(p, metric, l, NULL, NULL);
     metrics_put_header(p, metric, "counter", help);
     pthread_mutex_lock(&lock);
-    STATUS_FOREACH (row, *rows) {
+    STATUS_FOREACH (row, l->rows) {
         const char *id = row->id;
         if (metrics_deleted_has(p, id))
             continue;
         const json_int_t count = json_number_field(json_object_get(resources, id), key);
-        metrics_put_sample(p, metric, (double)count, "resource", row->name, "group", row->parent,
-                           NULL);
+        metrics_put_row(&c, row, (double)count);
     }
     pthread_mutex_unlock(&lock);
 }
 
-void metrics_put_failures(const struct metrics_page *p, const struct status_rows *resource_rows)
+void metrics_put_failures(const struct metrics_page *p, const struct labelled_rows *resource_rows)
 {
     put_resource_counter(p, resource_rows, "clusport_resource_failures_total", "failures",
                          "How often the resource failed.");

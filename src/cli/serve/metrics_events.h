@@ -14,7 +14,7 @@ bool metrics_events_start(const struct cli *cli, int end);
 void metrics_events_stop(void); /* waits for the thread */
 
 void metrics_put_events(const struct metrics_page *p);
-void metrics_put_failures(const struct metrics_page *p, const struct status_rows *resource_rows);
+void metrics_put_failures(const struct metrics_page *p, const struct labelled_rows *resource_rows);
 void metrics_put_fencings(const struct metrics_page *p, const struct status_rows *node_rows);
 
 #endif

@@ -2,7 +2,10 @@
 #include "cli/serve/metrics_format.h"
 
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
+
+#include "cli/text/text.h"
 
 /* OpenMetrics names a counter without _total in these lines. */
 void metrics_put_header(const struct metrics_page *p, const char *name, const char *type,
@@ -31,29 +34,95 @@ static void put_label_value(struct buffer *out, const char *text)
     }
 }
 
+/* `*before` is '{' until there is a label. */
+static void put_metric_label(struct buffer *out, char *before, const char *label, const char *text)
+{
+    if (!*text)
+        return;
+    buffer_append(out, before, 1);
+    put_metric_text(out, label);
+    put_metric_text(out, "=\"");
+    put_label_value(out, text);
+    put_metric_text(out, "\"");
+    *before = ',';
+}
+
+/* Ends a line as " %.15g\n" does. Nearly all values are counts or milliseconds, for which printf()
+ * would take longer than the rest of their line. */
+static void put_metric_value(struct buffer *out, double value)
+{
+    uint64_t rest = value >= 0 && value < 1e12 ? (uint64_t)(value * 1000 + 0.5) : 0;
+    if ((double)rest / 1000 != value) {
+        buffer_printf(out, " %.15g\n", value);
+        return;
+    }
+    char text[24], *const end = text + sizeof(text), *at = end;
+    int decimals = 3;
+    for (; decimals > 0 && rest % 10 == 0; decimals--)
+        rest /= 10;
+    *--at = '\n';
+    do {
+        *--at = (char)('0' + rest % 10);
+        if (--decimals == 0)
+            *--at = '.';
+    } while ((rest /= 10) > 0 || decimals >= 0);
+    *--at = ' ';
+    buffer_append(out, at, (size_t)(end - at));
+}
+
 void metrics_put_sample(const struct metrics_page *p, const char *name, double value, ...)
 {
-    struct buffer *out = p->out;
     char before = '{';
     va_list labels;
-    put_metric_text(out, name);
+    put_metric_text(p->out, name);
     va_start(labels, value);
-    for (const char *label, *text; (label = va_arg(labels, const char *));) {
-        text = va_arg(labels, const char *);
-        if (!*text)
-            continue;
-        buffer_append(out, &before, 1);
-        put_metric_text(out, label);
-        put_metric_text(out, "=\"");
-        put_label_value(out, text);
-        put_metric_text(out, "\"");
-        before = ',';
-    }
+    for (const char *label; (label = va_arg(labels, const char *));)
+        put_metric_label(p->out, &before, label, va_arg(labels, const char *));
     va_end(labels);
     if (before == ',')
-        put_metric_text(out, "}");
+        put_metric_text(p->out, "}");
+    put_metric_value(p->out, value);
+}
+
+struct labelled_rows labelled_rows_make(const struct status_rows *rows, const char *object)
+{
+    struct labelled_rows l = {.rows = *rows,
+                              .starts = or_exit(calloc(rows->count + 1, sizeof(size_t)))};
+    for (size_t i = 0; i < rows->count; i++) {
+        char before = '{';
+        put_metric_label(&l.labels, &before, object, rows->items[i].name);
+        put_metric_label(&l.labels, &before, "group", rows->items[i].parent);
+        l.starts[i + 1] = l.labels.size;
+    }
+    or_exit(buffer_failed(&l.labels) ? NULL : &l);
+    return l;
+}
+
+void labelled_rows_fini(struct labelled_rows *l)
+{
+    buffer_fini(&l->labels);
+    free(l->starts);
+}
+
+struct metrics_column metrics_column_make(const struct metrics_page *p, const char *name,
+                                          const struct labelled_rows *rows, const char *label,
+                                          const char *value)
+{
+    struct metrics_column c = {p->out, rows, name, strlen(name), .end = "}"};
+    if (label)
+        snprintf(c.end, sizeof(c.end), ",%s=\"%s\"}", label, value);
+    c.end_size = strlen(c.end);
+    return c;
+}
+
+void metrics_put_row(const struct metrics_column *c, const struct status_row *row, double value)
+{
+    const size_t *start = &c->rows->starts[row - c->rows->rows.items];
+    buffer_append(c->out, c->name, c->name_size);
+    buffer_append(c->out, c->rows->labels.data + start[0], start[1] - start[0]);
+    buffer_append(c->out, c->end, c->end_size);
     if (value == 0 || value == 1) /* as nearly all are */
-        buffer_append(out, value == 0 ? " 0\n" : " 1\n", 3);
+        buffer_append(c->out, value == 0 ? " 0\n" : " 1\n", 3);
     else
-        buffer_printf(out, " %.15g\n", value);
+        put_metric_value(c->out, value);
 }

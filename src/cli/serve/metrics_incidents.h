@@ -17,7 +17,7 @@ void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events 
 /* If the status is stale, it is unknown which incidents are ongoing, so only the counters are
  * written. */
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster,
-                           const struct cluster_status *s);
+                           const struct cluster_status *s, const struct labelled_rows *group_rows);
 /* Writes which nodes have an ongoing outage that was not planned. */
 void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster,
                          const struct status_rows *node_rows);
