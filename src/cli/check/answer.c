@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/check/recovery.h"
+#include "cli/session/answer.h"
 #include "cli/session/reconstruction.h"
 #include "cli/status/cluster_status.h"
 #include "cli/text/text.h"
@@ -41,6 +42,7 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
     json_object_set_new(forecast, "other_stops",
                         list_other_stops(json_object_get(forecast, "groups"), only));
     if (only) {
+        unfold_forecast(forecast);
         keep_entry_of(json_object_get(forecast, "groups"), "name", only);
         keep_entry_of(json_object_get(forecast, "health"), "name", only);
         keep_entry_of(json_object_get(forecast, "notes"), "group", only);

@@ -83,7 +83,7 @@ enum MHD_Result send_api_check(struct MHD_Connection *connection)
     json_t *check =
         cluster ? complete_check(cluster, fetch_forecast(cluster, (DWORD)wait_ms, &error), NULL)
                 : NULL;
-    return send_and_close(connection, cluster, check, error);
+    return send_and_close(connection, cluster, unfold_forecast(check), error);
 }
 
 /* Returns NULL, or a malloc'ed message for the client. */

@@ -18,7 +18,8 @@ static json_t *parse_answer(DWORD error, char *answer, DWORD *ret_error)
         *ret_error = error;
         return NULL;
     }
-    json_t *whole = json_loads(answer, 0, NULL);
+    json_t *whole = NULL; /* json_loads() takes three times as long */
+    json_text_parse(answer, strlen(answer), NULL, &whole);
     LocalFree(answer);
     if (!whole)
         *ret_error = ERROR_INVALID_DATA;
@@ -59,7 +60,7 @@ json_t *fetch_journal_status(HCLUSTER cluster)
     return journals ? journals : json_null();
 }
 
-void unfold_forecast_list(json_t *forecast, const char *key)
+static void unfold_forecast_list(json_t *forecast, const char *key)
 {
     const json_t *folded = json_object_get(forecast, key);
     if (!folded)
@@ -76,14 +77,18 @@ void unfold_forecast_list(json_t *forecast, const char *key)
     json_put(forecast, key, plain);
 }
 
+json_t *unfold_forecast(json_t *forecast)
+{
+    unfold_forecast_list(forecast, "groups");
+    unfold_forecast_list(forecast, "health");
+    return forecast;
+}
+
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error)
 {
     char *answer = NULL;
     const DWORD r = ClusportGetForecastEx(cluster, timeout_ms, CLUSPORT_FORECAST_FOLDED, &answer);
-    json_t *forecast = parse_answer(r, answer, ret_error);
-    unfold_forecast_list(forecast, "groups");
-    unfold_forecast_list(forecast, "health");
-    return forecast;
+    return parse_answer(r, answer, ret_error);
 }
 
 json_t *fetch_brief_forecast(HCLUSTER cluster)

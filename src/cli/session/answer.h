@@ -8,11 +8,11 @@
 /* These functions fetch the library's answers in JSON, and print nothing. clusport.h describes the
  * answers. On failure the result is NULL, and *ret_error is set. */
 
+/* The lists "groups" and "health" of a forecast may be folded: folded.h. */
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
-/* Returns the stored forecast, or NULL. Its lists may be folded (folded.h), and a single
- * machine may leave out its "groups". */
+/* Returns the stored forecast, or NULL. A single machine may leave out its "groups". */
 json_t *fetch_brief_forecast(HCLUSTER cluster);
-void unfold_forecast_list(json_t *forecast, const char *key); /* accepts NULL */
+json_t *unfold_forecast(json_t *forecast); /* returns its argument, which may be NULL */
 /* `node` may be NULL. */
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
 json_t *fetch_change_preview(HANDLE object, CLUSPORT_CHANGE change, DWORD *ret_error);

@@ -231,15 +231,3 @@ json_t *json_index_by(const json_t *rows, const char *key)
         json_put(index, json_text_field(row, key), json_incref(row));
     return index;
 }
-
-json_t *json_group_by(const json_t *rows, const char *key)
-{
-    json_t *index = or_exit(json_object());
-    JSON_FOREACH (row, rows) {
-        const char *text = json_text_field(row, key);
-        if (!json_object_get(index, text))
-            json_put(index, text, json_array());
-        json_push(json_object_get(index, text), json_incref(row));
-    }
-    return index;
-}

@@ -49,7 +49,6 @@ void json_push(json_t *array, json_t *value);
 /* These search an array of objects, which may be NULL, by a string field. */
 json_t *json_find(const json_t *rows, const char *key, const char *text); /* borrowed, or NULL */
 json_t *json_index_by(const json_t *rows, const char *key); /* maps each string to its last row */
-json_t *json_group_by(const json_t *rows, const char *key); /* maps each string to all its rows */
 
 /* `break` does not leave this loop. */
 #define JSON_FOREACH(each, array)                                                                  \
