@@ -9,6 +9,7 @@
 #include "base/array.h"
 #include "base/buffer.h"
 #include "base/file_text.h"
+#include "base/json_write.h"
 #include "base/text.h"
 
 #define MAX_DEPTH 100 /* the parser calls itself for each level */
@@ -342,4 +343,46 @@ int json_text_append(const json_t *value, struct buffer *out)
     if (!value || json_dump_callback(value, append_dumped, out, JSON_COMPACT) < 0)
         out->failed = true;
     return buffer_failed(out) ? -ENOMEM : 0;
+}
+
+void json_put_value(struct buffer *b, const json_t *value)
+{
+    const char *key;
+    const json_t *member;
+    switch (json_typeof(value)) {
+    case JSON_OBJECT:
+        json_begin(b, '{');
+        json_object_foreach ((json_t *)value, key, member) {
+            json_put_key(b, key);
+            json_put_value(b, member);
+        }
+        json_end(b, '}');
+        break;
+    case JSON_ARRAY:
+        json_begin(b, '[');
+        for (size_t i = 0; i < json_array_size(value); i++)
+            json_put_value(b, json_array_get(value, i));
+        json_end(b, ']');
+        break;
+    case JSON_STRING:
+        json_put_string_bytes(b, json_string_value(value), json_string_length(value));
+        break;
+    case JSON_INTEGER:
+        json_put_number(b, json_integer_value(value));
+        break;
+    case JSON_REAL: {
+        _cleanup_free_ char *digits = json_dumps(value, JSON_ENCODE_ANY);
+        b->failed |= !digits;
+        if (digits)
+            json_put_raw(b, digits, strlen(digits));
+        break;
+    }
+    case JSON_TRUE:
+    case JSON_FALSE:
+        json_put_flag(b, json_is_true(value));
+        break;
+    case JSON_NULL:
+        json_put_null(b);
+        break;
+    }
 }

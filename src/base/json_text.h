@@ -39,5 +39,7 @@ int json_text_read(const char *path, struct json_text_error *ret_error, json_t *
 /* Appends the compact JSON of an object or array. A value of NULL marks the buffer as failed.
  * Returns 0 or -ENOMEM. */
 int json_text_append(const json_t *value, struct buffer *out);
+/* Appends any value as the next item of json_write.h, with the same bytes as jansson. */
+void json_put_value(struct buffer *b, const json_t *value);
 
 #endif

@@ -29,20 +29,25 @@ int forecast_was_behind(const struct model *m, const struct group *g, const stru
 /* Returns 1 if that holds for any standby, otherwise 0 or -ENOMEM. */
 int forecast_was_any_behind(const struct model *m);
 
+/* Reads the adapter's lists, which the functions below take as `stored`. One answer may use them,
+ * and change them. *ret stays as it is without a forecast. Returns 0 or -ENOMEM. */
+int forecast_read_stored(const struct model *m, json_t **ret);
 /* Returns the answer of ClusportGetForecast(), or NULL if out of memory. `leader` is the name of
  * the leading node, or NULL if that is unknown. `doubt` says why the stored forecast may be
  * outdated, or is NULL. */
-json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
+json_t *forecast_describe(const struct model *m, const json_t *stored, const char *leader,
+                          const char *doubt);
 /* Fills in the "groups" of such an answer if it is for a single machine. `may_fold` is
  * CLUSPORT_FORECAST_FOLDED. Returns 0 or -ENOMEM. */
 int forecast_add_single_groups(const struct model *m, bool may_fold, json_t *answer);
 /* Appends the notes of the adapter to the "notes" of an answer. Returns 0 or -ENOMEM. */
-int forecast_add_notes(const struct model *m, json_t *answer);
+int forecast_add_notes(const json_t *stored, json_t *answer);
 /* Adds those that a status lists too as the answer's "conditions". Returns 0 or -ENOMEM. */
-int forecast_add_conditions(const struct model *m, json_t *answer);
+int forecast_add_conditions(const json_t *stored, json_t *answer);
 /* Adds "health" to that answer: how each group is doing now. Without `knows_states` it is unknown.
  * Returns 0 or -ENOMEM. */
-int forecast_add_health(const struct model *m, bool knows_states, bool may_fold, json_t *answer);
+int forecast_add_health(const struct model *m, const json_t *stored, bool knows_states,
+                        bool may_fold, json_t *answer);
 /* Appends the answer as JSON. Only this function can read "health", and the "groups" of a single
  * machine: they are kept as text, because a value for each group would cost more than all the rest.
  * Returns 0 or -ENOMEM. */

@@ -94,7 +94,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         check_json(open.data, open.size);
     CHECK(archive_encode_gaps(l.model, &(struct archive_filter){0}, 0, NULL, &gaps) == 0);
     check_json(gaps.data, gaps.size);
-    json_auto_t *forecast = forecast_describe(l.model, "n1", NULL);
+    json_auto_t *stored = NULL;
+    CHECK(forecast_read_stored(l.model, &stored) == 0);
+    json_auto_t *forecast = forecast_describe(l.model, stored, "n1", NULL);
     CHECK(forecast);
     incidents_destroy(l.tracker);
     model_destroy(l.model);

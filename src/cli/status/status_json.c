@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/status/status_json.h"
 
+#include "base/json_text.h"
 #include "base/json_write.h"
 #include "cli/session/reconstruction.h"
 #include "cli/text/text.h"

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_text.h"
 #include "base/json_write.h"
 #include "base/quote.h"
 #include "base/text.h"
@@ -102,46 +103,6 @@ char *escape_controls(const char *text, const char *keep)
     char *out = or_exit(malloc(size));
     quote_for_terminal(out, size, text, keep);
     return out;
-}
-
-void json_put_value(struct buffer *b, const json_t *value)
-{
-    const char *key;
-    const json_t *member;
-    switch (json_typeof(value)) {
-    case JSON_OBJECT:
-        json_begin(b, '{');
-        json_object_foreach ((json_t *)value, key, member) {
-            json_put_key(b, key);
-            json_put_value(b, member);
-        }
-        json_end(b, '}');
-        break;
-    case JSON_ARRAY:
-        json_begin(b, '[');
-        JSON_FOREACH (item, value)
-            json_put_value(b, item);
-        json_end(b, ']');
-        break;
-    case JSON_STRING:
-        json_put_string_bytes(b, json_string_value(value), json_string_length(value));
-        break;
-    case JSON_INTEGER:
-        json_put_number(b, json_integer_value(value));
-        break;
-    case JSON_REAL: {
-        _cleanup_free_ char *digits = or_exit(json_dumps(value, JSON_ENCODE_ANY));
-        json_put_raw(b, digits, strlen(digits));
-        break;
-    }
-    case JSON_TRUE:
-    case JSON_FALSE:
-        json_put_flag(b, json_is_true(value));
-        break;
-    case JSON_NULL:
-        json_put_null(b);
-        break;
-    }
 }
 
 char *json_text(const json_t *j, size_t flags)

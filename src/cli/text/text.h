@@ -39,7 +39,6 @@ json_t *json_take_text(char *text);                                  /* frees th
 /* Returns malloc'ed JSON in which control characters are escaped. `flags` is JSON_COMPACT or
  * JSON_INDENT(2). */
 char *json_text(const json_t *j, size_t flags);
-void json_put_value(struct buffer *b, const json_t *value); /* adds to base/json_write.h */
 bool json_has_text(const json_t *object, const char *key, const char *text);
 bool json_is_set(const json_t *object, const char *key); /* whether the field is true */
 /* Both take the reference to the value. */

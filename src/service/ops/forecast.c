@@ -113,7 +113,8 @@ static int add_engine_warning(const struct request *r, json_t *forecast)
 }
 
 /* Without an engine nothing keeps the states or the forecast up to date. */
-static int add_conditions_and_health(const struct request *r, json_t *forecast)
+static int add_conditions_and_health(const struct request *r, const json_t *stored,
+                                     json_t *forecast)
 {
     const struct pipeline *p = r->service->pipeline;
     const bool may_fold = read_forecast_query(r).may_fold;
@@ -122,12 +123,13 @@ static int add_conditions_and_health(const struct request *r, json_t *forecast)
         conditions_append_ignored_values(warnings, request_model(r)) < 0)
         return -1;
     if (pipeline_storage_state(p) != STORAGE_FAILS)
-        return forecast_add_health(request_model(r), pipeline_knows_states(p), may_fold, forecast);
+        return forecast_add_health(request_model(r), stored, pipeline_knows_states(p), may_fold,
+                                   forecast);
     json_auto_t *outdated =
         json_pack("{s:s, s:s}", "state", "outdated", "detail", "the journal cannot be written");
     if (json_object_update(forecast, outdated) < 0)
         return -1;
-    return forecast_add_health(request_model(r), false, may_fold, forecast);
+    return forecast_add_health(request_model(r), stored, false, may_fold, forecast);
 }
 
 /* Clears the remedies at any depth. That allocates nothing, because it only replaces values. */
@@ -151,7 +153,9 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     snprintf(leader_id, sizeof(leader_id), "%" PRIu32, pipeline_leader(p));
     const struct object *leader = model_object(request_model(r), OBJECT_NODE, leader_id);
     _cleanup_free_ char *mismatch = NULL;
-    if (mismatch_describe(request_model(r), NULL, &mismatch) < 0)
+    json_auto_t *stored = NULL;
+    if (mismatch_describe(request_model(r), NULL, &mismatch) < 0 ||
+        forecast_read_stored(request_model(r), &stored) < 0)
         return NULL;
     if (pipeline_lacks_only_leader(p))
         doubt = pipeline_no_leader_reason(p);
@@ -164,21 +168,21 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     else if (mismatch)
         doubt = mismatch;
     json_auto_t *forecast =
-        forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
+        forecast_describe(request_model(r), stored, leader ? leader->name : NULL, doubt);
     const struct private_GetForecastEx q = read_forecast_query(r);
     if (!forecast || (!q.skips_single_groups &&
                       forecast_add_single_groups(request_model(r), q.may_fold, forecast) < 0))
         return NULL;
     if (add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
-        add_conditions_and_health(r, forecast) < 0)
+        add_conditions_and_health(r, stored, forecast) < 0)
         return NULL;
     /* Each status reads the stored forecast, and has no use for notes. */
     if (q.max_wait > 0 &&
         disk_paths_add_notes(request_model(r), !r->service->options->is_replayed, forecast) < 0)
         return NULL;
-    if (q.max_wait > 0 && forecast_add_notes(request_model(r), forecast) < 0)
+    if (q.max_wait > 0 && forecast_add_notes(stored, forecast) < 0)
         return NULL;
-    if (q.max_wait == 0 && forecast_add_conditions(request_model(r), forecast) < 0)
+    if (q.max_wait == 0 && forecast_add_conditions(stored, forecast) < 0)
         return NULL;
     /* This node would refuse the commands, and Pacemaker would drop what its own tools change. */
     if (!pipeline_knows_states(p) && !pipeline_corosync_wait(p) &&

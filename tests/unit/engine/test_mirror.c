@@ -614,7 +614,7 @@ static void a_loss_says_whether_its_resource_is_managed(void **state)
         fixture_reload(f);
         model_report_group_states(f->m);
         json_auto_t *answer = json_object();
-        assert_int_equal(forecast_add_health(f->m, true, false, answer), 0);
+        assert_int_equal(forecast_add_health(f->m, NULL, true, false, answer), 0);
         const json_t *crashed = json_object_get(answer, "crashed");
         assert_ptr_equal(json_object_get(json_array_get(crashed, 0), "managed"),
                          cases[i].is_managed);

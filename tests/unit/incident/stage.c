@@ -303,7 +303,10 @@ static void play_loss(char *rest)
 
 static void report_forecast(const char *leader)
 {
-    json_auto_t *f = forecast_describe(the.options.model, *leader ? leader : "node1", NULL);
+    json_auto_t *stored = NULL;
+    if (forecast_read_stored(the.options.model, &stored) < 0)
+        abort();
+    json_auto_t *f = forecast_describe(the.options.model, stored, *leader ? leader : "node1", NULL);
     const json_t *g;
     size_t i;
     report("%s \"%s\", %zu warnings", json_text_field(f, "state"), json_text_field(f, "detail"),
@@ -313,7 +316,7 @@ static void report_forecast(const char *leader)
                json_text_field(g, "would_run_on"),
                json_is_true(json_object_get(g, "at_risk")) ? ", at risk" : "",
                json_is_true(json_object_get(g, "single_node")) ? ", single node" : "");
-    if (forecast_add_conditions(the.options.model, f) < 0)
+    if (forecast_add_conditions(stored, f) < 0)
         abort();
     json_array_foreach (json_object_get(f, "conditions"), i, g)
         report("%s: %s", json_text_field(g, "kind"), json_text_field(g, "text"));
