@@ -137,11 +137,28 @@ static const char *word_setting(struct script *s, const struct listed_property *
     return or_exit(buffer_append(&s->pair, "", 1) == 0 ? s->pair.data : NULL);
 }
 
+/* A large cluster has hundreds of thousands of settings, and nearly all are plain. */
+static void put_script_setting(struct script *s, const struct object_setting *setting)
+{
+    struct buffer *out = &s->commands;
+    const size_t size = setting->plain_name_length + setting->plain_length + strlen(" '='");
+    if (setting->plain_name_length == 0 || setting->plain_length == 0) {
+        put_script_word(s, " ", word_setting(s, &setting->property));
+    } else if (buffer_reserve(out, size) == 0) {
+        char *at = mempcpy(out->data + out->size, " '", 2);
+        at = mempcpy(at, setting->property.name, setting->plain_name_length);
+        *at++ = '=';
+        at = mempcpy(at, setting->property.value, setting->plain_length);
+        *at = '\'';
+        out->size += size;
+    }
+}
+
 static void put_settings(struct script *s, const struct object_settings *settings)
 {
     for (size_t i = 0; i < settings->count; i++)
         if (!settings->items[i].omission)
-            put_script_word(s, " ", word_setting(s, &settings->items[i].property));
+            put_script_setting(s, &settings->items[i]);
 }
 
 static bool has_written_setting(const struct object_settings *settings)
@@ -335,6 +352,7 @@ static void put_wanted_states(struct script *s, const struct configured_group *g
 static void put_groups(struct script *s, bool are_named)
 {
     const struct configuration *c = &s->configuration;
+    buffer_reserve(&s->commands, 2 * c->answer->cbTexts); /* growth would copy the script */
     for (size_t i = 0; i < c->group_count; i++)
         if (s->is_exported[i])
             put_group(s, &c->groups[i]);

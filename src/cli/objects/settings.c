@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/objects/settings.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -55,6 +56,18 @@ static bool is_empty_value(const struct listed_property *p)
     return p->kind == LISTED_NUMBER ? listed_number(p) == 0 : !*p->value;
 }
 
+/* Returns the length of a text of printable ASCII without quotes, or 0. Such a text has no password
+ * either, because that would follow a "=", or the ":" of a URL. */
+static inline size_t length_if_plain(const char *text)
+{
+    static const bool is_plain[UCHAR_MAX + 1] = {
+        [' ' ... '&'] = true, ['(' ... '9'] = true, [';' ... '<'] = true, ['>' ... '~'] = true};
+    size_t length = 0;
+    while (is_plain[(unsigned char)text[length]])
+        length++;
+    return text[length] ? 0 : length;
+}
+
 /* Returns whether the test accepts the value, or an item of a list. */
 static bool has_string_with(const struct listed_property *p, bool (*test)(const char *text))
 {
@@ -88,6 +101,7 @@ static bool has_json_value(const struct listed_property *p, const json_t *json)
 
 struct known_property {
     const char *name;
+    size_t plain_length; /* of the name */
     /* A parameter of a plain agent is not declared: such a resource has only the values that were
      * set, and the default in the agent's description may not be the one that it uses. */
     bool is_declared;
@@ -150,6 +164,7 @@ static struct known_property *find_known_property(struct known_type *t, const ch
         .omission = strncmp(name, "Pacemaker.", strlen("Pacemaker.")) == 0 ? OMISSION_PACEMAKER
                     : strchr(name, '=')                                    ? OMISSION_NAME
                                                                            : OMISSION_NONE};
+    p->plain_length = length_if_plain(p->name);
     return or_exit(map_put(t->properties, name, p) == 0 ? p : NULL);
 }
 
@@ -180,16 +195,18 @@ void object_settings_fini(struct object_settings *s)
     *s = (struct object_settings){};
 }
 
-static struct object_setting *add_setting(struct object_settings *all, bool is_reader,
-                                          const struct listed_property *p, enum omission omission)
+static inline struct object_setting *add_setting(struct object_settings *all, bool is_reader,
+                                                 const struct listed_property *p,
+                                                 enum omission omission)
 {
-    if (!ARRAY_RESERVE(all->items, all->capacity, all->count + 1))
+    if (all->count == all->capacity && !ARRAY_RESERVE(all->items, all->capacity, all->count + 1))
         or_exit(NULL);
     struct object_setting *s = &all->items[all->count++];
     *s = (struct object_setting){.property = *p, .omission = omission};
     if (omission)
         return s;
-    s->has_password = has_string_with(p, secret_is_in_value);
+    s->plain_length = p->kind == LISTED_TEXT ? length_if_plain(p->value) : 0;
+    s->has_password = s->plain_length == 0 && has_string_with(p, secret_is_in_value);
     if (p->format == CLUSPROP_FORMAT_BINARY)
         s->omission = OMISSION_BINARY;
     else if (s->has_password && is_reader)
@@ -225,6 +242,7 @@ static bool add_private_setting(struct object_settings *all, bool is_reader,
     struct object_setting *s =
         add_setting(all, is_reader, p, is_withheld ? OMISSION_WITHHELD : known->omission);
     s->is_secret = known->is_secret;
+    s->plain_name_length = known->plain_length;
     if (!s->omission && s->has_password && !s->is_secret && has_string_with(p, secret_is_masked))
         s->omission = OMISSION_MASKED;
     return !s->omission;

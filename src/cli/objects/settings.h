@@ -25,6 +25,8 @@ struct object_setting {
     enum omission omission;
     bool is_secret;    /* by its name or its type */
     bool has_password; /* in a URL, or as password=VALUE */
+    /* These are the lengths of a name and a text that need no escapes within quotes, or 0. */
+    size_t plain_name_length, plain_length;
 };
 
 /* Begins as {}, and can be filled again and again. */
