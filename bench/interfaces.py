@@ -37,6 +37,11 @@ def make_rows(stack: ExitStack, build: str, size: int, shape_name: str) -> Itera
     if shape_name == "usual":
         daemons = SingleMachine(stack, build, size // 10, Shape(agent="daemon"))
         yield Row("the start beside a tenth as many daemons", daemons.restart, None, LINEAR)
+        wide = SingleMachine(stack, build, size, SHAPES["many-properties"])
+        wide.serve()
+        for row in rows_of_all_objects(wide, peers):
+            if row.name in ("export", "status"):
+                yield row._replace(name=f"{row.name}, 30 properties each")
 
 
 def main() -> None:
