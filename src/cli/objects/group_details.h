@@ -18,7 +18,7 @@ char *pacemaker_kind(HCLUSTER cluster, const char *group);
 bool runs_on_several_nodes(HCLUSTER cluster, const char *group); /* true for a clone or bundle */
 
 /* Moves the private items to the front: SingleNode, and those that the group has already, unless a
- * common property has that name. `group` may be NULL. Returns NULL, or a malloc'ed error message. */
+ * common property has that name. `group` may be NULL. Returns a malloc'ed error, or NULL. */
 char *sort_group_items(HGROUP group, struct scoped_items *s);
 
 #endif
