@@ -249,8 +249,7 @@ static void add_warning_to_reply(struct request *r)
     const uint32_t result = r->flight.result;
     if (result && result != ERR_RESOURCE_PROPERTIES_STORED && result != ERR_IO_PENDING)
         return;
-    if (r->edited_id) /* the command is done, so a lack of memory only costs the warning */
-        disk_paths_warn(r, r->edited_id);
+    disk_paths_warn(r, &r->edited_ids); /* the command is done, so an error costs only that */
     if (!r->warning)
         return;
     _cleanup_free_ char *both = first && *first ? text_format("%s; %s", first, r->warning) : NULL;
@@ -306,6 +305,27 @@ static int on_pending_due(_unused_ sd_event_source *source, _unused_ uint64_t us
     return 0;
 }
 
+static const char *find_edited_id(const struct model_command *in)
+{
+    if (in->kind == COMMAND_SET_PRIVATE_PROPERTIES && in->object_type == OBJECT_RESOURCE)
+        return in->object_id;
+    return in->kind == COMMAND_CREATE_RESOURCE ? in->new_id : NULL;
+}
+
+/* A lack of memory only costs a warning. */
+static void note_edited_resources(struct request *r, const struct model_command *command)
+{
+    struct rpc_texts *ids = &r->edited_ids;
+    const struct model_command *part;
+    size_t count = 0;
+    COMMAND_PARTS_FOREACH (part, command)
+        count += find_edited_id(part) != NULL;
+    *ids = (struct rpc_texts){.items = count ? request_alloc(r, count * sizeof(char *)) : NULL};
+    COMMAND_PARTS_FOREACH (part, command)
+        if (ids->items && (ids->items[ids->count] = request_text(r, find_edited_id(part))))
+            ids->count++;
+}
+
 static void request_submit(struct request *r, struct model_command *command)
 {
     const struct principal *client = rpc_call_principal(r->call);
@@ -313,10 +333,7 @@ static void request_submit(struct request *r, struct model_command *command)
     command->actor.uid = client->uid;
     command->actor.pid = client->pid;
     command->detail = r->client->request_reason;
-    if (command->kind == COMMAND_CREATE_RESOURCE)
-        r->edited_id = request_text(r, command->new_id);
-    if (command->kind == COMMAND_SET_PRIVATE_PROPERTIES && command->object_type == OBJECT_RESOURCE)
-        r->edited_id = request_text(r, command->object_id);
+    note_edited_resources(r, command);
     r->flight.wait.done = on_request_durable;
     if (r->pending_usec) /* without the timer the caller times out */
         sd_event_add_time(r->service->loop, &r->pending_timer, CLOCK_MONOTONIC, r->pending_usec,

@@ -202,9 +202,9 @@ static bool has_absolute_path(const struct resource *r)
 static int note_paths_of_subject(const struct path_notes *n)
 {
     const struct map *resources = model_objects(n->model, OBJECT_RESOURCE);
-    int r = list_mount_directories(n->model, n->directories);
-    if (r < 0 || !resource_is_mount(n->subject))
-        return r < 0 ? r : note_resource_paths(n, n->subject);
+    int r = 0;
+    if (!resource_is_mount(n->subject))
+        return note_resource_paths(n, n->subject);
     const char *directory = json_text_field(n->directories, n->subject->o.id);
     for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e)) {
         const struct resource *user = e->value;
@@ -217,23 +217,39 @@ static int note_paths_of_subject(const struct path_notes *n)
     return r;
 }
 
-uint32_t disk_paths_warn(struct request *r, const char *resource_id)
+static int note_paths_of_edited(struct path_notes *n, const struct rpc_texts *ids)
 {
-    const struct resource *subject = model_resource(request_model(r), resource_id);
-    if (!subject || !has_absolute_path(subject))
+    bool knows_directories = false;
+    for (uint32_t i = 0; i < ids->count; i++) {
+        n->subject = model_resource(n->model, ids->items[i]);
+        if (!n->subject || !has_absolute_path(n->subject))
+            continue;
+        if (!knows_directories && list_mount_directories(n->model, n->directories) < 0)
+            return -ENOMEM;
+        knows_directories = true;
+        if (note_paths_of_subject(n) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+uint32_t disk_paths_warn(struct request *r, const struct rpc_texts *resource_ids)
+{
+    if (resource_ids->count == 0)
         return ERR_SUCCESS;
     json_auto_t *directories = json_object(), *notes = json_array();
-    const struct path_notes n = {.model = request_model(r),
-                                 .directories = directories,
-                                 .notes = notes,
-                                 .with_remedies = true,
-                                 .subject = subject};
-    uint32_t code = note_paths_of_subject(&n) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+    struct path_notes n = {.model = request_model(r),
+                           .directories = directories,
+                           .notes = notes,
+                           .with_remedies = true};
+    uint32_t code = note_paths_of_edited(&n, resource_ids) < 0 ? ERR_NOT_ENOUGH_MEMORY : 0;
     for (size_t i = 0; i < json_array_size(notes) && !code; i++) {
         const char *text = json_text_field(json_array_get(notes, i), "text");
         const char *remedy = json_text_field(json_array_get(notes, i), "remedy");
         _cleanup_free_ char *warning =
             *remedy ? text_format("%s: run '%s'", text, remedy) : strdup(text);
+        if (r->warning && strstr(r->warning, text)) /* both the user and the disk have changed */
+            continue;
         /* A command that is cut could name another resource. */
         if (r->warning && warning && strlen(r->warning) + strlen(warning) > NDR_REASON_MAX / 2)
             break;

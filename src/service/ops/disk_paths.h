@@ -11,8 +11,8 @@
 
 /* Adds "notes" to a forecast, one for each such resource that does not depend on its disk. */
 int disk_paths_add_notes(const struct model *m, bool with_remedies, json_t *forecast);
-/* Adds the notes that concern a resource to r->warning. */
-uint32_t disk_paths_warn(struct request *r, const char *resource_id);
+/* Adds the notes that concern these resources to r->warning. */
+uint32_t disk_paths_warn(struct request *r, const struct rpc_texts *resource_ids);
 /* Refuses an online that would start such a resource while the disk of its own group is not online,
  * if a dependency can be added. A client can accept the loss of data. */
 uint32_t disk_paths_check_online(struct request *r, const struct model_command *in);

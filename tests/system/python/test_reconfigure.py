@@ -81,6 +81,22 @@ class OneMachine(CommandTest):
         self.assertEqual((shown["state"], shown["needs_restart"]), ("Online", False))
         self.assertEqual(self.cluster.resources["db"].properties["Team"], "shop")
 
+    def test_stock_agent_has_labels_too(self):
+        self.do(f"resource online {self.dummy('stock')} --wait")
+        self.assertEqual(preview(self.cluster, [("stock", {"Team": "shop"})]), [])
+        self.assertEqual(call(self.cluster, [("stock", {"Team": "shop"})]), (0, ""))
+        self.service.restart()
+        self.cluster.resources["stock"].wait("Online", LIMIT)
+        self.assertEqual(preview(self.cluster, [("stock", b"")]), [])
+        self.assertEqual(preview(self.cluster, [("stock", {"fake": "2"})]), ["restart stock"])
+
+    def test_path_on_a_disk_is_noticed(self):
+        self.resource("files", "Physical Disk", "Device=/dev/none", "Directory=/srv/files")
+        self.cluster.resources["db"].offline(wait=True)
+        changes = [("files", b""), ("app", {"CurrentDirectory": "/srv/files"})]
+        warning = call(self.cluster, changes)[1]
+        self.assertEqual(warning.count("has its CurrentDirectory on the disk files"), 1, warning)
+
     def test_earlier_change_is_applied_without_a_list(self):
         self.cluster.resources["app"].set(self.command("app", 2))
         self.assertEqual(call(self.cluster, [("db", b""), ("app", b"")]), (0, ""))
