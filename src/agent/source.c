@@ -101,7 +101,8 @@ static bool continues_name(char c)
     return isalnum((unsigned char)c) || c == '_';
 }
 
-bool stock_source_may_read(const struct stock_source *s, const char *name)
+/* Returns false only if the agent neither declares nor reads a parameter of this name. */
+static bool stock_source_may_read(const struct stock_source *s, const char *name)
 {
     const char *text = (const char *)s->text.data;
     if (s->text.size == 0 || !*name)
@@ -116,6 +117,26 @@ bool stock_source_may_read(const struct stock_source *s, const char *name)
             return true;
     }
     return false;
+}
+
+/* Returns whether Pacemaker or its tools give a parameter of this name a meaning. */
+static bool is_defined_by_pacemaker(const char *name)
+{
+    static const char *const prefixes[] = {"pcmk_", "trace_", "CRM_", "OCF_"};
+    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
+        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
+            return true;
+    return false;
+}
+
+bool stock_source_ignores(const struct stock_source *s, const json_t *definition, const char *name)
+{
+    const char *agent = json_string_value(json_object_get(definition, "agent"));
+    if (!agent || is_defined_by_pacemaker(name))
+        return false;
+    if (strncmp(agent, "systemd:", strlen("systemd:")) == 0)
+        return strcmp(name, "unit") != 0;
+    return !stock_source_may_read(s, name);
 }
 
 void stock_source_fini(struct stock_source *s)

@@ -21,7 +21,7 @@ void stock_source_fini(struct stock_source *s);
 /* Returns 0 or -ENOMEM. */
 int stock_source_read(const struct agent_options *options, const json_t *definition,
                       struct stock_source *s);
-/* Returns false only if the agent neither declares nor reads a parameter of this name. */
-bool stock_source_may_read(const struct stock_source *s, const char *name);
+/* Returns whether a parameter of this name would mean nothing, and only restart the resource. */
+bool stock_source_ignores(const struct stock_source *s, const json_t *definition, const char *name);
 
 #endif

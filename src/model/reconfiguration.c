@@ -89,3 +89,12 @@ bool reconfiguration_retries(const struct resource *r)
 {
     return r->o.state == RESOURCE_FAILED && r->want_online;
 }
+
+int model_note_label(const struct resource *r, const char *name, bool is_label)
+{
+    struct property_table *labels = &r->resource_type->labels;
+    property_remove(labels, name);
+    const int e = is_label ? property_set_dword(labels, name, 0) : 0;
+    resource_compare_with_start((struct resource *)r);
+    return e;
+}

@@ -35,5 +35,8 @@ uint32_t reconfiguration_check(const struct model *m, const struct model_command
 int reconfiguration_needs_restart(const struct resource *r, const struct model_command *part);
 /* Returns whether a RECONFIGURE that names the resource gives it a new try. */
 bool reconfiguration_retries(const struct resource *r);
+/* Notes whether the agent ignores a property, for a type that declares none. A label needs no
+ * restart. This needs no transaction, and lasts until the type changes. Returns 0 or -ENOMEM. */
+int model_note_label(const struct resource *r, const char *name, bool is_label);
 
 #endif

@@ -229,6 +229,7 @@ void resource_type_redefine(struct model *m, struct resource_type *t, struct res
     from->content = old.content;
     from->secret = old.secret;
     from->commands = old.commands;
+    property_table_fini(&t->labels);
     const struct map *resources = m->by_id[OBJECT_RESOURCE];
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
         if (((struct resource *)e->value)->resource_type == t)

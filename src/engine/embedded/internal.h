@@ -45,6 +45,12 @@ void embedded_report(void *engine,
 /* Implements recorder.ask. */
 void embedded_explain_incident(void *engine, const struct incident_question *q);
 
+/* labels.c: these tell the model which properties need no restart: those that a command sets, or
+ * those that have changed before the types were read. They return 0 or -ENOMEM. */
+int labels_learn_from_command(const struct embedded *m, const struct resource *r,
+                              const struct model_command *set);
+int labels_learn_from_model(const struct embedded *m);
+
 /* These follow the node's network links, as the kernel reports them. */
 int links_start(struct embedded *m,
                 struct links **ret); /* reports the current links; 0 or -errno */

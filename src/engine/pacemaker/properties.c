@@ -160,28 +160,6 @@ uint32_t properties_of_new(const struct model *m, const struct model_command *in
 
 /* ---- private properties ---- */
 
-/* Returns whether Pacemaker or its tools give a parameter of this name a meaning. */
-static bool is_defined_by_pacemaker(const char *name)
-{
-    static const char *const prefixes[] = {"pcmk_", "trace_", "CRM_", "OCF_"};
-    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
-        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
-            return true;
-    return false;
-}
-
-/* Returns whether a parameter of this name would mean nothing, and only restart the resource. */
-static bool is_unread_name(const json_t *definition, const struct stock_source *source,
-                           const char *name)
-{
-    const char *agent = json_string_value(json_object_get(definition, "agent"));
-    if (!agent || is_defined_by_pacemaker(name))
-        return false;
-    if (strncmp(agent, "systemd:", strlen("systemd:")) == 0)
-        return strcmp(name, "unit") != 0;
-    return !stock_source_may_read(source, name);
-}
-
 /* An agent gets no bytes, and a list only as words, which may not give the same items back. */
 static bool needs_stored_copy(const struct property *p)
 {
@@ -226,7 +204,7 @@ static int put_private_value(const json_t *definition, const struct stock_source
         return put_property(request, "private", p, !d);
     }
     const int r = put_format_of_value(request, old, p);
-    if (r < 0 || !is_unread_name(definition, source, p->name))
+    if (r < 0 || !stock_source_ignores(source, definition, p->name))
         return r;
     return put_property(request, "unread", p, true);
 }
