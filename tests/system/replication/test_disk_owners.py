@@ -164,6 +164,28 @@ class Owners(ClusterTest):
         self.refused("group online Grun")
         self.expect_check(0, [])
 
+    def reconfigure(self, **changes):
+        """Returns the error code."""
+        import clusport  # it loads the library
+        try:
+            with clusport.Cluster(self.nodes[1].environment["CLUSPORT_SOCKET"]) as cluster:
+                cluster.reconfigure(changes)
+        except clusport.Error as error:
+            return error.code
+        return 0
+
+    def test_changes_of_one_request_count_together(self):
+        shared, own, other, spare = (self.create() for _ in range(4))
+        self.start(disk("a", shared, "1"), disk("b", own, "2"), disk("c", other, "3"),
+                   service("app", "Gapp", "1"),
+                   {**failed(disk("d", shared, of="Gapp")), "depends": [guid("app")]})
+        options = {"options": "noatime"}
+        for changes in ({"b": options, "c": {"device": shared}},
+                        {"b": {"device": spare}, "c": {"device": spare}},
+                        {"app": {"fake": "2"}}):  # its failed dependent would start
+            self.assertEqual(self.reconfigure(**changes), SHARING_VIOLATION, changes)
+        self.assertEqual(self.reconfigure(b=options, c={"device": spare}), 0)
+
     def test_requests_that_start_what_has_failed(self):
         shared, own = self.create(), self.create()
         self.start(disk("a", shared, "1"), disk("b", shared), failed(disk("c", shared)),
