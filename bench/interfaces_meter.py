@@ -90,7 +90,7 @@ def run_to_success(argv: Sequence[str], pids: Sequence[int]) -> float:
         _, client.returncode, usage = os.wait4(client.pid, 0)
     if client.returncode != 0:
         raise SystemExit(f"{' '.join(argv)} has failed")
-    return usage.ru_utime + usage.ru_stime + cpu_seconds(pids) - before
+    return float(usage.ru_utime + usage.ru_stime) + cpu_seconds(pids) - before
 
 
 def deliveries(reader: Sequence[str], ready: bytes, pids: Sequence[int],
@@ -107,7 +107,7 @@ def deliveries(reader: Sequence[str], ready: bytes, pids: Sequence[int],
                 await_word(shown(mark))
             time.sleep(0.002)
             return cpu_seconds(pids) - before
-        return float(statistics.median(cost(True) - cost(False) for _ in range(LIVE_EVENTS)))
+        return statistics.median(cost(True) - cost(False) for _ in range(LIVE_EVENTS))
 
     def measure() -> float:
         alone = median_cost(pids, lambda _: None)
