@@ -72,6 +72,9 @@ uint64_t feed_head_revision(const struct feed *f); /* revision of the last publi
  * (CLOCK_MONOTONIC). */
 uint64_t feed_incarnation_revision(const struct feed *f);
 int64_t feed_incarnation_began_ns(const struct feed *f);
+/* Returns a revision before which no change from `from` on ends a name (change/former.h). That is
+ * `from` if the feed cannot tell. It also knows the changes that have left the ring. */
+uint64_t feed_names_last_until(const struct feed *f, uint64_t from);
 bool feed_has_quorum(const struct feed *f);
 /* Counts the losses of quorum. If feed_has_quorum() is true afterwards, they have all ended. */
 uint32_t feed_quorum_losses(const struct feed *f);

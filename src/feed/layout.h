@@ -28,6 +28,8 @@
 #define FEED_VERSION 1
 #define FEED_PAGE 4096
 #define FEED_INDEX_STRIDE 64
+#define FEED_MARK_BLOCK 256 /* revisions */
+#define FEED_MARK_BYTES 2048
 #define FEED_NO_POSITION UINT64_MAX
 
 struct feed_page {
@@ -51,7 +53,22 @@ struct feed_page {
     _Alignas(64) _Atomic int64_t vouched_ns; /* by CLOCK_BOOTTIME; 0 if the node is not current */
     _Atomic uint64_t model_version;
     _Atomic uint64_t names_revision;
+    /* From this revision on, each change that ends a name sets the bit of its block, before the
+     * head reaches it. Blocks share bits, which are never cleared. Services up to 1.8.0 leave 0. */
+    uint64_t marked_from;
+    _Alignas(64) _Atomic uint8_t name_marks[FEED_MARK_BYTES];
 };
+static_assert(sizeof(struct feed_page) <= FEED_PAGE);
+
+static inline size_t feed_mark_byte(uint64_t revision)
+{
+    return revision / FEED_MARK_BLOCK / 8 % FEED_MARK_BYTES;
+}
+
+static inline uint8_t feed_mark_bit(uint64_t revision)
+{
+    return (uint8_t)(1u << revision / FEED_MARK_BLOCK % 8);
+}
 
 /* Both halves exceed CHANGE_MAX_SIZE, so no record begins with this value. */
 #define FEED_FILLER 0xf1f1f1f1f1f1f1f1ull

@@ -111,6 +111,21 @@ int64_t feed_incarnation_began_ns(const struct feed *f)
     return f->page->incarnation_began_ns;
 }
 
+uint64_t feed_names_last_until(const struct feed *f, uint64_t from)
+{
+    const uint64_t end = feed_head_revision(f) + 1;
+    if (f->page->marked_from == 0 || from < f->page->marked_from)
+        return from;
+    /* One round of the marks is enough for a call, whatever the page says. */
+    for (size_t i = 0; i < FEED_MARK_BYTES * 8 && from < end; i++) {
+        const _Atomic uint8_t *marks = &f->page->name_marks[feed_mark_byte(from)];
+        if (atomic_load_explicit(marks, memory_order_relaxed) & feed_mark_bit(from))
+            break;
+        from += MIN(FEED_MARK_BLOCK - from % FEED_MARK_BLOCK, end - from);
+    }
+    return from;
+}
+
 uint32_t feed_quorum_losses(const struct feed *f)
 {
     return atomic_load_explicit(&f->page->quorum_losses, memory_order_acquire);

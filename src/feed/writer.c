@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
+#include "change/former.h"
 #include "feed/feed.h"
 #include "feed/layout.h"
 
@@ -198,6 +199,7 @@ void feed_writer_begin(struct feed_writer *w, uint64_t revision_before)
 {
     PRE(w->position == 0);
     w->revision = revision_before;
+    w->page->marked_from = revision_before + 1;
     atomic_store_explicit(&w->page->head_revision, revision_before, memory_order_release);
 }
 
@@ -317,6 +319,9 @@ static struct feed_end ring_put_records(struct feed_writer *w, const uint8_t *re
         PRE(change_peek_revision(record) == w->revision + 1);
         w->revision++;
         w->open_bits |= feed_bits_of_kind(change_peek_kind(record));
+        if (change_ends_name(record, record_size))
+            atomic_fetch_or_explicit(&w->page->name_marks[feed_mark_byte(w->revision)],
+                                     feed_mark_bit(w->revision), memory_order_relaxed);
         ring_put_record(w, record, record_size);
         if (change_peek_last(record))
             end_after_written(w, &end);

@@ -127,7 +127,9 @@ static enum port_source_result port_reader_next(struct port_source *source, uint
             return SOURCE_ERROR;
         }
         r->cursor.revision = 0;
-        if (from > asked) /* a loss must be reported from its first revision on */
+        if (r->aside.is_set)
+            *ret_next = feed_names_last_until(r->feed, from);
+        if (*ret_next > asked) /* a loss must be reported from its first revision on */
             return SOURCE_SKIPPED;
         r->error = r->fetch(r, from, ++r->fetch_number);
         if (r->error != 0)

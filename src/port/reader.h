@@ -62,7 +62,8 @@ bool port_reader_fetched(struct port_reader *r, uint32_t number, uint32_t error,
                          struct buffer *records, uint64_t first_kept);
 /* Forgets a failed or unanswered fetch, so that the next port_peek() fetches again. */
 void port_reader_retry(struct port_reader *r);
-/* Puts the current chunk aside, unless it has done so, and can then be asked for other kinds. */
+/* Puts the current chunk aside, unless it has done so, and can then be asked for other kinds. A
+ * detour looks for former names, so it skips those parts of the journal in which no name ends. */
 void port_reader_begin_detour(struct port_reader *r);
 /* Goes back to that chunk, or drops it too. */
 void port_reader_end_detour(struct port_reader *r, bool keeps_chunk);

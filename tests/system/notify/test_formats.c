@@ -205,6 +205,63 @@ static void test_resumed_events_have_the_names_of_their_time(void **state)
     }
 }
 
+/* Stores more changes than a port reads from the journal at once. */
+static void pass_a_lap(void)
+{
+    const ULONGLONG before = last_revision();
+    HKEY key = GetClusterKey(cluster, KEY_ALL_ACCESS);
+    HREGBATCH batch;
+    assert_ok(ClusterRegCreateBatch(key, &batch));
+    for (DWORD value[80] = {}; *value < LAP; ++*value)
+        assert_ok(ClusterRegBatchAddCommand(batch, CLUSREG_SET_VALUE, L"v", REG_BINARY, value,
+                                            sizeof(value)));
+    assert_ok(ClusterRegCloseBatch(batch, TRUE, NULL));
+    ClusterRegCloseKey(key);
+    assert_true(last_revision() >= before + LAP);
+}
+
+/* The port reads ahead only in those parts of the journal in which a name ends. */
+static void test_names_end_far_apart_in_the_journal(void **state)
+{
+    HGROUP shop = make_group(L"shop"), live = make_group(L"live");
+    HRESOURCE web = make_resource(shop, L"web", L"Dummy");
+    CLUSPORT_OPTIONS options = {
+        .fSince = TRUE, .ullSince = last_revision(), .dwFormat = CLUSPORT_FORMAT_JSON};
+    pass_a_lap();
+    make_resource(live, L"blue", L"Dummy");
+    pass_a_lap();
+    HGROUP late = make_group(L"late");
+    pass_a_lap();
+    make_resource(late, L"green", L"Dummy");
+    assert_ok(DeleteClusterResource(web));
+    pass_a_lap();
+    assert_ok(DeleteClusterGroup(shop));
+    pass_a_lap();
+    assert_ok(SetClusterGroupName(live, L"spare"));
+    pass_a_lap();
+    assert_ok(SetClusterGroupName(late, L"live"));
+    make_resource(late, L"red", L"Dummy");
+    pass_a_lap();
+    for (int is_restarted = 0; is_restarted < 2; is_restarted++) {
+        const HCHANGE all = watch_kinds("resource.added,resource.deleted", NULL, &options);
+        expect_group(all, "live");
+        expect_group(all, "late");
+        expect_group(all, "shop");
+        expect_group(all, "live");
+        const CLUSPORT_SELECTION group = {.cbSize = sizeof(group),
+                                          .ppszGroups = (const char *[]){"live", NULL}};
+        const CLUSPORT_FILTER filter = {
+            .cbSize = sizeof(filter), .pszKinds = "resource.added", .pSelection = &group};
+        HCHANGE selected;
+        options.cbSize = sizeof(options);
+        assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &selected));
+        expect_kind(selected, "resource.added", L"blue");
+        expect_kind(selected, "resource.added", L"red");
+        CloseClusterNotifyPort(selected);
+        service_restart(service);
+    }
+}
+
 static void test_events_do_not_wait_for_a_frozen_service(void **state)
 {
     skip_if_remote("the events need the service");
@@ -310,6 +367,12 @@ static int small_journal(void **state)
     return 0;
 }
 
+static int small_feed(void **state)
+{
+    cluster_start((const char *[]){"--feed-size", "64K", NULL});
+    return 0;
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -319,6 +382,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_groups_of_stored_events, cluster_setup),
         OWN_CLUSTER_TEST(test_groups_that_the_port_has_not_heard_of, cluster_setup),
         OWN_CLUSTER_TEST(test_resumed_events_have_the_names_of_their_time, cluster_setup),
+        OWN_CLUSTER_TEST(test_names_end_far_apart_in_the_journal, small_feed),
         /* The abandoned question may still use the connection. */
         cmocka_unit_test_setup_teardown(test_events_do_not_wait_for_a_frozen_service, cluster_setup,
                                         cluster_teardown_in_use),

@@ -430,6 +430,21 @@ static void a_chunk_is_returned_only_with_a_wanted_kind(_unused_ void **state)
     }
 }
 
+static void ends_of_names_are_known_beyond_the_ring(_unused_ void **state)
+{
+    const uint64_t deletion = 7 * FEED_MARK_BLOCK + 9, last = 12 * FEED_MARK_BLOCK + 3;
+    start_feed(RING, 1000);
+    for (uint64_t revision = 1001; revision <= last; revision++)
+        publish(revision,
+                revision == deletion ? CHANGE_GROUP_DELETED : CHANGE_GROUP_COMMON_PROPERTY, 0);
+    assert_int_equal(feed_seek(feed, deletion, &cursor), -ENODATA);
+    assert_int_equal(feed_names_last_until(feed, 1000), 1000); /* the feed has not seen it */
+    assert_int_equal(feed_names_last_until(feed, 1001), 7 * FEED_MARK_BLOCK);
+    assert_int_equal(feed_names_last_until(feed, deletion), deletion);
+    assert_int_equal(feed_names_last_until(feed, 8 * FEED_MARK_BLOCK), last + 1);
+    assert_int_equal(feed_names_last_until(feed, last + 5), last + 5);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -439,6 +454,7 @@ int main(void)
         FEED_TEST(a_chunk_is_whole_records_in_order),
         FEED_TEST(a_chunk_stays_good_when_the_ring_is_overrun),
         FEED_TEST(any_revision_still_held_is_found),
+        FEED_TEST(ends_of_names_are_known_beyond_the_ring),
         FEED_TEST(a_record_too_big_for_the_ring_leaves_a_gap),
         FEED_TEST(a_chunk_ends_before_a_gap),
         FEED_TEST(a_batch_may_be_bigger_than_the_ring),
