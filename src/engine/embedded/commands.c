@@ -131,12 +131,13 @@ static uint32_t handle_reconfigure(struct failover *f, const struct model_comman
     const uint32_t code = reconfiguration_check(f->model, in);
     if (code)
         return code;
-    COMMAND_PARTS_FOREACH (part, in)
-        model_apply(f->model, part);
-    COMMAND_PARTS_FOREACH (part, in)
-        if (resource_needs_restart(model_resource(f->model, part->object_id)))
-            handle_restart_resource(f, part);
-    COMMAND_PARTS_FOREACH (part, in) {
+    COMMAND_PARTS_FOREACH(part, in)
+    model_apply(f->model, part);
+    COMMAND_PARTS_FOREACH(part, in)
+    if (resource_needs_restart(model_resource(f->model, part->object_id)))
+        handle_restart_resource(f, part);
+    COMMAND_PARTS_FOREACH(part, in)
+    {
         const struct resource *r = model_resource(f->model, part->object_id);
         if (reconfiguration_retries(r))
             managed_retry(f, managed_of(f, r));
@@ -369,11 +370,12 @@ static uint32_t apply_node_start(struct failover *f, const struct model_command 
     return code;
 }
 
-static uint32_t apply_property_change(struct failover *f, const struct model_command *in)
+static uint32_t apply_property_change(struct failover *f, const struct model_command *in,
+                                      enum object_type type)
 {
     uint32_t code = model_apply(f->model, in);
     if (code == ERR_SUCCESS)
-        failover_follow_properties(f);
+        failover_follow_properties(f, type, in->object_id);
     return code;
 }
 
@@ -383,7 +385,7 @@ static uint32_t apply_maintenance_mode(struct failover *f, const struct model_co
     const struct resource *r = model_resource(f->model, in->object_id);
     if (r) /* the answer of a running check would be ignored, and leave the note */
         model_record_loss(f->model, r, "");
-    uint32_t code = apply_property_change(f, in);
+    uint32_t code = apply_property_change(f, in, OBJECT_RESOURCE);
     if (code == ERR_SUCCESS && r && !r->in_maintenance)
         failover_check(f, r->o.id);
     return code;
@@ -431,9 +433,11 @@ static uint32_t dispatch_command(struct failover *f, const struct model_command 
         return set_managed_dependencies(f, in);
     case COMMAND_ADD_POSSIBLE_OWNER:
     case COMMAND_REMOVE_POSSIBLE_OWNER:
+        return apply_property_change(f, in, OBJECT_RESOURCE);
     case COMMAND_SET_COMMON_PROPERTIES:
+        return apply_property_change(f, in, in->object_type);
     case COMMAND_DEFINE_TYPE:
-        return apply_property_change(f, in);
+        return apply_property_change(f, in, OBJECT_RESOURCE_TYPE);
     case COMMAND_SET_MAINTENANCE:
         return apply_maintenance_mode(f, in);
     case COMMAND_NODE_STARTED:

@@ -62,6 +62,7 @@ static void add_application(struct fixture *f, const char *group, unsigned numbe
 static size_t count_work_for_first_application(struct fixture *f)
 {
     the.work = 0;
+    assert_int_equal(set_dword(f, OBJECT_RESOURCE, "b 0", "IsAlivePollInterval", 70000), 0);
     assert_int_equal(request(f, COMMAND_FAIL_RESOURCE, "a 0"), 0);
     finish_all(f);
     assert_int_equal(request(f, COMMAND_ONLINE_RESOURCE, "a 0"), ERR_IO_PENDING);
