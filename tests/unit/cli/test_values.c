@@ -12,6 +12,7 @@
 #include "cli/objects/properties.h"
 #include "cli/objects/registry_value.h"
 #include "cli/options.h"
+#include "cli/serve/metrics_format.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/names.h"
 #include "cli/text/output.h"
@@ -554,6 +555,28 @@ static void test_messages(void **state)
     assert_text(text_from_wide(L"a\xd800"), "?");
 }
 
+static void expect_sample_as_by_printf(double value)
+{
+    _cleanup_(buffer_fini) struct buffer out = {};
+    char expected[64];
+    metrics_put_sample(&(struct metrics_page){.out = &out}, "m", value, NULL);
+    assert_int_equal(buffer_append(&out, "", 1), 0);
+    snprintf(expected, sizeof(expected), "m %.15g\n", value);
+    assert_string_equal((const char *)out.data, expected);
+}
+
+static void test_values_of_metrics(void **)
+{
+    const double odd[] = {-1,   0.0001, 0.0015, 0.1 + 0.2, 1.0 / 3, 999999999999.999,
+                          1e12, 1e15,   1e30};
+    for (size_t i = 0; i < ARRAY_SIZE(odd); i++)
+        expect_sample_as_by_printf(odd[i]);
+    for (int64_t ms = 0; ms < 11000; ms++) {
+        expect_sample_as_by_printf((double)ms / 1000);
+        expect_sample_as_by_printf((double)(1799421376000 + ms) / 1000);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -575,6 +598,7 @@ int main(void)
         cmocka_unit_test(test_objects_for_people),
         cmocka_unit_test(test_tables),
         cmocka_unit_test(test_messages),
+        cmocka_unit_test(test_values_of_metrics),
     };
     setlocale(LC_ALL, "C.UTF-8");
     setenv("TZ", "Europe/Berlin", 1);
