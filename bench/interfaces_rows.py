@@ -38,9 +38,11 @@ def rows_of_all_objects(c: Cluster, peers: Peers) -> Iterator[Row]:
         yield Row("export", c.command(["export"], c.has_all_resources), etcd, HALF)
     for words in ["resource", "list"], ["resource", "list", "--format", "json"], ["status"], ["status", "--format", "json"]:
         yield Row(" ".join(words), c.command(words, c.has_all_resources), etcd, HALF)
-    yield Row("check", c.command(["check"], bool), etcd, 2 * HALF)
+    # On Pacemaker these also ask the other nodes.
+    target = HALF if isinstance(c, SingleMachine) else 2 * HALF
+    yield Row("check", c.command(["check"], bool), etcd, target)
     yield Row("top -1", c.command(["top", "-1"], bool), etcd, 2 * HALF)
-    yield Row("HTTP: /metrics", c.http("/metrics", c.has_all_resources), etcd, 2 * HALF)
+    yield Row("HTTP: /metrics", c.http("/metrics", c.has_all_resources), etcd, target)
     online = c.size + c.fence_devices
     yield Row("Python: status()", c.python("sum(r.state == 'Online' for r in c.status().resources)", online),
               Peer("redis-py hgetall", meter.expression(
