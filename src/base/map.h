@@ -32,8 +32,8 @@ struct map_entry {
     void *value;
 };
 
-/* Returns the entry with this number in the order of iteration, or NULL. After a removal it may take
- * as long as an iteration, and changes the map: no other thread may read that meanwhile. */
+/* Returns the entry with this number in the order of iteration, or NULL. After a removal it may
+ * take as long as an iteration, and changes the map: no other thread may read that meanwhile. */
 struct map_entry *map_at(struct map *m, size_t index);
 struct map_entry *map_first(const struct map *m);
 struct map_entry *map_last(const struct map *m);
