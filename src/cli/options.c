@@ -60,8 +60,9 @@ static int refuse_option(const struct cli *cli, const struct option *options, co
         suggestion_consider(&s, "--accept-data-loss");
     }
     char *suggested = suggestion_text(&s);
+    /* A value in a file may be a secret, and the message may reach the log of a pipeline. */
     int exit_code = cli_usage(
-        cli, "'%s' is not understood%s%s", given, suggested,
+        cli, "'%s' is not understood%s%s", is_complaint_about_file() ? name : given, suggested,
         *suggested || strncmp(given, "--", 2) != 0 ? "" : "; if it is a name, put '--' before it");
     free(suggested);
     free(name);

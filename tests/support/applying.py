@@ -208,7 +208,8 @@ def explicit_absences(old, new):
         quoted = name.replace("'", "'\\''")
         return f"clusport {kind} {words} -- '{quoted}' {rest}"
     named = {(name, key) for _, name, _, key, _ in new.properties}
+    limited = {key for key, nodes in new.owners.items() if key[0] == "group" or len(nodes) < len(new.nodes)}
     return ([line(kind, "owners --any", name) for kind, name in old.owners
-             if (kind, name) not in new.owners and (kind, name) in new.terms] +
+             if (kind, name) not in limited and (kind, name) in new.terms] +
             [line(kind, "unset", name, key) for kind, name, _, key, _ in old.properties
              if key == "Environment" and (name, key) not in named and name in new.resources])

@@ -38,8 +38,16 @@ static struct map *read_unfinished_resources(const struct applying *a)
     return unfinished;
 }
 
-/* Waits until the chosen resources are online at the same time, because a dependent may stop only
- * after the first look. A failure marks its group, and the other groups go on. */
+/* A failure only marks the group, so that the other groups go on. */
+static int await_online_resource(const struct applying *a, const struct plan_object *r)
+{
+    const int exit_code = await_planned_state(a, r, true);
+    r->group->has_gone_wrong |= exit_code == EXIT_FALSE;
+    return exit_code == EXIT_FALSE ? 0 : exit_code;
+}
+
+/* Waits until the chosen resources are online at the same time: one may fail, or stop with a
+ * provider, while the wait is for another. */
 static int await_online_resources(const struct applying *a, struct plan_list all,
                                   bool (*is_chosen)(const struct plan_object *))
 {
@@ -55,9 +63,7 @@ static int await_online_resources(const struct applying *a, struct plan_list all
             has_read = true;
             if (unfinished && !map_get(unfinished, r->name))
                 continue;
-            const int exit_code = await_planned_state(a, r, true);
-            r->group->has_gone_wrong = exit_code == EXIT_FALSE;
-            STEP(exit_code == EXIT_FALSE ? 0 : exit_code);
+            STEP(await_online_resource(a, r));
             has_waited = unfinished != NULL;
         }
     }
@@ -175,7 +181,8 @@ static int start_planned_group(const struct applying *a, struct plan_object *g)
 {
     for (size_t i = 0; g->starts && g->changes_links && i < g->link_count; i++) {
         struct plan_object *earlier = g->links[i].provider;
-        STEP(await_online_resources(a, earlier->members, is_meant_to_run));
+        PLAN_FOREACH(r, earlier->members)
+        STEP(r->runs && !earlier->has_gone_wrong ? await_online_resource(a, r) : 0);
         STEP(earlier->starts && !earlier->wanted ? await_planned_state(a, earlier, true) : 0);
         g->has_gone_wrong |= earlier->has_gone_wrong;
     }

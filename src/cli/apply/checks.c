@@ -2,6 +2,7 @@
 #include "cli/apply/checks.h"
 
 #include "cli/apply/effects.h"
+#include "cli/objects/last_error.h"
 #include "cli/objects/object.h"
 #include "cli/objects/type_definition.h"
 #include "cli/session/answer.h"
@@ -61,13 +62,16 @@ static int check_planned_change(struct plan *p, const struct cli_object *o, CLUS
     return judge_planned_request(p, preview, error, USE_ALL, what);
 }
 
-static int check_planned_state(struct plan *p, const struct cli_object *o, CLUSPORT_REQUEST request)
+static int check_planned_state(struct plan *p, const struct plan_object *planned,
+                               const struct cli_object *o, CLUSPORT_REQUEST request)
 {
     DWORD error = ERROR_SUCCESS;
     _cleanup_free_ char *what =
         formatted_text("%s %s '%s'", request == ClusportRequestOnline ? "start" : "stop",
                        object_type_word(o->type), o->name);
     json_t *preview = fetch_preview(o->handle, request, NULL, &error);
+    if (!preview && is_leftover_gone(planned, error))
+        return 0;
     /* The request waits for an earlier one, and its preview does not. */
     return !preview && error == ERROR_INVALID_STATE && !cli_object_is(o, "Online") &&
                    !cli_object_is(o, "Offline")
@@ -85,14 +89,30 @@ static int check_completeness(struct plan *p, const struct plan_object *r,
     return missing ? cli_usage(p->cli, "'%s': %s", r->name, missing) : 0;
 }
 
+/* No preview knows the new resource, but its whole group leaves a node that it excludes. */
+static void foresee_move_for_owners(struct plan *p, const struct plan_object *new)
+{
+    PLAN_FOREACH(r, new->group->members)
+    {
+        bool may_stay = !r->is_up || r->stops;
+        for (size_t i = 0; i < new->owners.count && !may_stay; i++)
+            may_stay = strcmp(new->owners.items[i], r->node) == 0;
+        if (!may_stay)
+            json_push(p->other_actions, json_pack("{s:s, s:s, s:s}", "action", "move", "resource",
+                                                  r->name, "group", r->group->name));
+    }
+}
+
 static int check_new_object(struct plan *p, const struct plan_object *o)
 {
     _cleanup_free_ WCHAR *name = wide_from_text(o->name);
     _cleanup_free_ WCHAR *type = wide_from_text(o->wanted->type);
     const DWORD r = ClusportCheckCreation(p->cli->cluster, name, type, o->common.list,
                                           o->common.list_size, o->own.list, o->own.list_size);
-    if (r != ERROR_SUCCESS)
+    if (r != ERROR_SUCCESS && r != ERROR_OBJECT_ALREADY_EXISTS) /* another run may be faster */
         return cli_fail(p->cli, r, "cannot create %s '%s'", object_type_word(o->kind), o->name);
+    if (o->group && o->changes_owners)
+        foresee_move_for_owners(p, o);
     return o->group ? check_completeness(p, o, &o->own) : 0;
 }
 
@@ -106,10 +126,13 @@ static bool changes_configuration_of_group(const struct plan_object *g)
 
 static int check_present_object(struct plan *p, const struct plan_object *o)
 {
-    _cleanup_object_ struct cli_object open = cli_object_open(p->cli, o->kind, o->name);
-    int exit_code = open.handle ? 0 : EXIT_ERROR;
+    _cleanup_object_ struct cli_object open = cli_object_find(p->cli->cluster, o->kind, o->name);
+    if (!open.handle)
+        return is_leftover_gone(o, GetLastError()) ? 0
+                                                   : cli_last_error(p->cli, "cannot open", o->name);
+    int exit_code = 0;
     const struct property_arguments own = o->group ? (struct property_arguments){} : o->own;
-    if (exit_code == 0 && (o->common.list || own.list))
+    if (o->common.list || own.list)
         exit_code = check_planned_change(p, &open,
                                          (CLUSPORT_CHANGE){.dwKind = ClusportChangeProperties,
                                                            .lpCommon = o->common.list,
@@ -128,11 +151,11 @@ static int check_present_object(struct plan *p, const struct plan_object *o)
     if (exit_code == 0 && o->whole.list && !o->is_up)
         exit_code = check_completeness(p, o, &o->whole);
     if (exit_code == 0 && o->stops && !(o->group && o->group->stops))
-        exit_code = check_planned_state(p, &open, ClusportRequestOffline);
+        exit_code = check_planned_state(p, o, &open, ClusportRequestOffline);
     if (exit_code == 0 && o->starts && !(o->group && starts_as_a_whole(o->group)) &&
         (o->group || starts_as_a_whole(o)) &&
         !changes_configuration_of_group(o->group ? o->group : o))
-        exit_code = check_planned_state(p, &open, ClusportRequestOnline);
+        exit_code = check_planned_state(p, o, &open, ClusportRequestOnline);
     return exit_code;
 }
 
@@ -154,8 +177,23 @@ static int check_planned_objects(struct plan *p, struct plan_list all)
 
 /* ---- parameters ---- */
 
+static void warn_of_unmanaged_resources(const struct plan *p)
+{
+    json_auto_t *names = or_exit(json_array());
+    PLAN_FOREACH(r, p->resources)
+    if (r->own.list && r->is_up && r->is_unmanaged)
+        json_push(names, json_string(r->name));
+    _cleanup_free_ char *some = join_some(names, FEW_NAMES);
+    if (json_array_size(names) > 0)
+        cli_note(p->cli,
+                 "warning: these are unmanaged or in maintenance, and keep running with their old "
+                 "properties until that ends, which may restart them: %s",
+                 some);
+}
+
 static int check_planned_parameters(struct plan *p)
 {
+    warn_of_unmanaged_resources(p);
     DWORD count;
     _cleanup_free_ CLUSPORT_PARAMETERS *parts = list_planned_parameters(p->resources, true, &count);
     if (count == 0)

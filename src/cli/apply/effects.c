@@ -106,7 +106,7 @@ static void decide_running_members(const struct plan *p, struct plan_object *g)
 {
     const bool is_stopped = declared_run(g) == RUN_OFFLINE || (g->is_leftover && p->prunes);
     g->stops = is_stopped && is_wanted_now(g);
-    g->starts = g->runs && !g->wanted && !is_wanted_now(g);
+    g->starts = g->runs && !g->wanted && !is_wanted_now(g) && present_group(g)->resource_count > 0;
     PLAN_FOREACH(r, g->members)
     {
         const bool is_left_stopped =
@@ -139,9 +139,7 @@ find_unasked_start(const struct plan *p, const struct plan_object *later, struct
             stays |= later->links[k].provider == g;
         if (!stays || map_put(seen, g->name, g) != 0)
             continue;
-        const struct configured_group *now =
-            container_of(g->present, const struct configured_group, o);
-        if (!g->runs && now->resource_count > 0 && (g->stops || !is_wanted_now(g)))
+        if (!g->runs && present_group(g)->resource_count > 0 && (g->stops || !is_wanted_now(g)))
             return g;
         PLAN_FOREACH(r, g->members)
         if (!r->runs && (r->stops || !is_wanted_now(r)))

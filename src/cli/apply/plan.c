@@ -11,7 +11,7 @@
 
 static void plan_list_append(struct plan_list *l, struct plan_object *o)
 {
-    or_exit(ARRAY_RESERVE(l->items, l->capacity, l->count + 1) ? l : NULL);
+    l->items = or_exit(ARRAY_RESERVE(l->items, l->capacity, l->count + 1) ? l->items : NULL);
     l->items[l->count++] = o;
 }
 
@@ -82,6 +82,13 @@ static int pair_present_group(struct plan *p, const struct configured_group *pre
     complain_about(w->place);
     if (present->is_foreign)
         return cli_fail(p->cli, 0, "Pacemaker's own tools have configured the group '%s'", g->name);
+    json_auto_t *facts = g->is_leftover
+                             ? read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
+                                                present->id, ClusportPartReadOnly)
+                             : NULL;
+    if (json_number_field(facts, "GroupType") == ClusGroupTypeCoreCluster)
+        return cli_fail(p->cli, 0, "'%s' is the cluster's own group, and cannot be deleted",
+                        g->name);
     if (g->is_leftover && present->resource_count > 0 && !w->is_recursive)
         return cli_fail(p->cli, 0, "deleting a group with resources needs --recursive");
     for (size_t i = 0; i < present->resource_count; i++)
@@ -162,7 +169,8 @@ static int link_plan_object(struct plan *p, struct plan_object *o)
     }
     for (size_t i = 0; i < now.count; i++) {
         struct plan_object *provider = map_get(all, now.items[i]);
-        bool is_kept = provider && (!o->wanted || (!o->group && !provider->wanted));
+        bool is_kept = provider && (!o->wanted || (!o->group && !provider->wanted &&
+                                                   !(provider->is_leftover && p->prunes)));
         for (size_t k = 0; k < declared && is_kept; k++)
             is_kept = o->links[k].provider != provider;
         if (is_kept)
@@ -223,8 +231,9 @@ static int sort_plan_objects(struct plan *p)
 
 static bool read_plan_states(struct plan *p)
 {
-    enum { NAME, STATE, PROGRESS, PART_COUNT };
-    static const DWORD parts[] = {ClusportPartName, ClusportPartState, ClusportPartToOnline};
+    enum { NAME, STATE, PROGRESS, NODE, DETAIL, PART_COUNT };
+    static const DWORD parts[] = {ClusportPartName, ClusportPartState, ClusportPartToOnline,
+                                  ClusportPartOwner, ClusportPartDetail};
     _cleanup_parts_ CLUSPORT_OBJECTS *all = read_object_parts(
         p->cli->cluster,
         (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_RESOURCE),
@@ -235,6 +244,8 @@ static bool read_plan_states(struct plan *p)
         struct plan_object *r = map_get(p->resources_by_name, row[NAME]);
         if (!r || !r->present)
             continue;
+        r->node = or_exit(strdup(row[NODE]));
+        r->is_unmanaged = strncmp(row[DETAIL], "unmanaged", strlen("unmanaged")) == 0;
         r->is_online = strcmp(row[STATE], "Online") == 0;
         r->is_up = strcmp(row[STATE], "Offline") != 0 && strcmp(row[STATE], "Failed") != 0;
         r->has_failed = strncmp(row[PROGRESS], PROGRESS_FAILED, strlen(PROGRESS_FAILED)) == 0;
@@ -274,6 +285,7 @@ static void free_plan_objects(struct map *all)
         struct plan_object *o = e->value;
         free(o->members.items);
         free(o->links);
+        free(o->node);
         free(o->owners.items);
         free(o->common.list);
         free(o->own.list);

@@ -44,6 +44,8 @@ struct plan_object {
 
     /* The state of a resource. One that is up is neither Offline nor Failed. */
     bool is_online, is_up, has_failed;
+    bool is_unmanaged; /* Pacemaker leaves it alone, as in maintenance mode */
+    char *node;        /* NULL for a new one */
 
     /* These are the differences. */
     bool is_leftover; /* it is missing from a group of the files, or a line deletes it */
@@ -92,8 +94,8 @@ void apply_plan_fini(struct plan *p);
 
 /* Returns the index after the alternatives of which the link `first` is the first. */
 size_t plan_clause_end(const struct plan_object *o, size_t first);
-/* Returns a malloc'ed expression of the links. With `keeps`, it has only the clauses with a provider
- * that this accepts. */
+/* Returns a malloc'ed expression of the links. With `keeps`, it has only the clauses with a
+ * provider that this accepts. */
 char *plan_expression(const struct plan_object *r, bool (*keeps)(const struct plan_object *));
 /* Takes the reference. */
 void plan_add_detail(struct plan_object *o, json_t *detail);
@@ -103,6 +105,19 @@ struct place plan_place(const struct plan_object *o);
 static inline const struct configured_resource *present_resource(const struct plan_object *r)
 {
     return r->present ? container_of(r->present, const struct configured_resource, o) : NULL;
+}
+
+static inline const struct configured_group *present_group(const struct plan_object *g)
+{
+    return g->present ? container_of(g->present, const struct configured_group, o) : NULL;
+}
+
+/* Returns whether the error says that another program has just deleted a leftover. */
+static inline bool is_leftover_gone(const struct plan_object *o, DWORD error)
+{
+    return o->is_leftover &&
+           (error == ERROR_RESOURCE_NOT_FOUND || error == ERROR_RESOURCE_NOT_AVAILABLE ||
+            error == ERROR_GROUP_NOT_FOUND || error == ERROR_GROUP_NOT_AVAILABLE);
 }
 
 static inline bool is_wanted_now(const struct plan_object *o)

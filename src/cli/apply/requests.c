@@ -21,7 +21,7 @@ static int judge_applied_request(const struct applying *a, DWORD r, DWORD done, 
         a->cli->has_changed = true;
         return 0;
     }
-    if (r == done)
+    if (r == done || (o && is_leftover_gone(o, r)))
         return 0;
     if (o)
         cli_fail(a->cli, r, "cannot %s %s '%s'", verb, object_type_word(o->kind), o->name);
@@ -163,10 +163,8 @@ static DWORD send_planned_state(const struct cli_object *o, bool is_online)
  * That may end between the refusal and the query, so one more attempt follows. */
 int request_state(const struct applying *a, const struct plan_object *o, bool is_online)
 {
-    _cleanup_object_ struct cli_object open = open_planned(a, o);
-    if (!open.handle)
-        return EXIT_ERROR;
-    DWORD r = send_planned_state(&open, is_online);
+    _cleanup_object_ struct cli_object open = cli_object_find(a->cli->cluster, o->kind, o->name);
+    DWORD r = open.handle ? send_planned_state(&open, is_online) : GetLastError();
     for (bool is_pending = true; r == ERROR_INVALID_STATE && is_pending;) {
         json_auto_t *state = read_object_part(a->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
                                               (o->group ? o->group : o)->name, ClusportPartState);
@@ -182,9 +180,12 @@ int request_state(const struct applying *a, const struct plan_object *o, bool is
 
 int await_planned_state(const struct applying *a, const struct plan_object *o, bool is_online)
 {
-    const struct cli_object named = {.type = o->kind, .name = o->name, .id = ""};
-    return wait_for_state_silently(a->cli, &named, is_online ? "Online" : "Offline",
-                                   deadline_left(a->deadline));
+    const struct target t = {.type = o->kind,
+                             .name = o->name,
+                             .goal = is_online ? ClusportGoalOnline : ClusportGoalOffline,
+                             .state = is_online ? "Online" : "Offline",
+                             .may_be_gone = o->is_leftover};
+    return wait_for_target(a->cli, &t, deadline_left(a->deadline));
 }
 
 /* Pacemaker removes some groups with their last resource. */
@@ -194,8 +195,5 @@ int request_deletion(const struct applying *a, const struct plan_object *o)
     const DWORD r = !open.handle ? GetLastError()
                     : o->group   ? DeleteClusterResource(open.resource)
                                  : DeleteClusterGroup(open.group);
-    if (r == ERROR_RESOURCE_NOT_AVAILABLE || r == ERROR_GROUP_NOT_AVAILABLE)
-        return 0;
-    return judge_applied_request(a, r, o->group ? ERROR_RESOURCE_NOT_FOUND : ERROR_GROUP_NOT_FOUND,
-                                 "delete", o);
+    return judge_applied_request(a, r, ERROR_SUCCESS, "delete", o);
 }

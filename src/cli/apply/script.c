@@ -266,6 +266,8 @@ int script_read(const struct cli *cli, const char *file, const void *data, size_
         return cli_usage(cli, "%s is not a text in UTF-8, or in UTF-16 with a byte order mark",
                          file);
     remove_carriage_returns(or_exit(r == 0 ? text : NULL));
+    if (strchr(text, '\r') && !strchr(text, '\n'))
+        return cli_usage(cli, "the lines of %s end with CR alone; save it with LF or CRLF", file);
     if (!has_end_line(text))
         return cli_usage(cli,
                          "%s does not end with the line \"" END_LINE "\", so it may be cut short, "

@@ -92,7 +92,7 @@ static void compared_scope_fini(struct compared_scope *s)
 
 static void item_list_append(struct item_list *l, const char *item)
 {
-    or_exit(ARRAY_RESERVE(l->items, l->capacity, l->count + 1) ? l : NULL);
+    l->items = or_exit(ARRAY_RESERVE(l->items, l->capacity, l->count + 1) ? l->items : NULL);
     l->items[l->count++] = (char *)item;
 }
 

@@ -78,8 +78,7 @@ static void report_timeout_of_wait(struct cli *cli, const struct target *t, cons
         cli_fail(cli, ERROR_SUCCESS, "%s", why);
 }
 
-/* Prints nothing on success. Returns an exit code. */
-static int wait_for_target(struct cli *cli, const struct target *t, DWORD timeout_ms)
+int wait_for_target(struct cli *cli, const struct target *t, DWORD timeout_ms)
 {
     struct progress progress = {cli, t, .next_report = deadline_after(FIRST_REPORT_MS)};
     const CLUSPORT_WAIT wait = {.cbSize = sizeof(wait),
@@ -94,7 +93,7 @@ static int wait_for_target(struct cli *cli, const struct target *t, DWORD timeou
     const char *word = object_type_word(t->type);
     _cleanup_free_ char *why = or_exit(strdup(ClusportGetReason()));
     free(progress.reported);
-    if (r == ERROR_SUCCESS)
+    if (r == ERROR_SUCCESS || (is_gone && t->may_be_gone))
         return EXIT_DONE;
     if (r == WAIT_TIMEOUT) {
         report_timeout_of_wait(cli, t, why);

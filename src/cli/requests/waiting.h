@@ -15,6 +15,7 @@ struct target {
     const char *id; /* or NULL */
     CLUSPORT_GOAL goal;
     const char *state; /* NULL unless the goal is a state */
+    bool may_be_gone;  /* its deletion meets the goal too */
 };
 
 /* Waits until the target meets its goal, and prints the result. Returns an exit code. */
@@ -28,6 +29,8 @@ int wait_for_state(struct cli *cli, const struct cli_object *o, const char *stat
 /* Works as wait_for_state(), but prints nothing on success. */
 int wait_for_state_silently(struct cli *cli, const struct cli_object *o, const char *state,
                             DWORD timeout_ms);
+/* Does the same for any target. */
+int wait_for_target(struct cli *cli, const struct target *t, DWORD timeout_ms);
 /* Prints what wait_for_state() prints on success. */
 int print_reached_state(struct cli *cli, const struct cli_object *o, const char *state);
 

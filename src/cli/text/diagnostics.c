@@ -35,6 +35,11 @@ void complain_about(struct place place)
     subject = place;
 }
 
+bool is_complaint_about_file(void)
+{
+    return subject.file;
+}
+
 /* Frees the line. */
 static void put_complaint_line(char *line)
 {

@@ -25,6 +25,7 @@ struct place {
 #define NO_PLACE ((struct place){})
 /* From now on, messages begin with FILE:LINE, and have no hint about the command line. */
 void complain_about(struct place place);
+bool is_complaint_about_file(void);
 
 /* Each of these prints an error and returns the exit code for it. */
 int cli_usage(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -42,6 +42,7 @@ class Files(Machine):
             (2, "needs quotes", f"clusport resource set db Environment=A=1 {SECRET}"),
             (2, "does not fit its format", f"clusport resource set db \"Environment='A={SECRET}\""),
             (2, "--secret would ask", "clusport resource set db --secret Environment"),
+            (2, "'--secrets' is not understood", f"clusport resource set db CommandLine=app --secrets={SECRET}"),
             (2, "--host belongs", "clusport resource set db --unchecked --host=other"),
             (2, "--dry-run belongs", "clusport resource set db Description=x --dry-run"),
             (2, "did you mean 'Environment'", f"clusport resource set db Enviroment=A={SECRET}"),
@@ -72,6 +73,7 @@ class Files(Machine):
             (1, "cannot use type", "clusport resource create new --group web --type ocf:heartbeat:Dumy"),
             (1, "cannot use node 'node9'", "clusport group owners web node9"),
             (1, "'base' does not exist", "clusport group depend web base"),
+            (1, "cannot be deleted", "clusport group delete 'Cluster Group' --recursive"),
             (1, "needs --recursive", "clusport group delete other"),
             (1, "type cannot be changed", new.replace("new", "old")),
             (1, "clusport resource move", new.replace("new", "job")),
@@ -117,9 +119,10 @@ class Files(Machine):
             self.done("apply", "--dry-run", path)
             self.do("group delete web --recursive", f"apply {path}")
             self.assertEqual(self.done("export"), script)
-        with open(path, "wb") as file:
-            file.write(text.encode("latin-1"))
-        self.assertIn("file:9: the line is not UTF-8", self.refused(2, "apply", path))
+        for data, message in (text.encode("latin-1"), "file:9: the line is not UTF-8"), (text.replace("\n", "\r").encode(), "CR alone"):
+            with open(path, "wb") as file:
+                file.write(data)
+            self.assertIn(message, self.refused(2, "apply", path))
 
     def test_secrets_are_kept_and_never_shown(self):
         lines = [GROUP, self.app("db", SECRET), f"clusport resource create share --group web {DUMMY}"]

@@ -338,6 +338,26 @@ class Files(OtherUsers):
         self.assertEqual(run_shell(path).returncode, 0)
         self.assertNotIn("*", self.done("export", "web"))
 
+    def test_a_reader_finds_drift_but_compares_no_secret(self) -> None:
+        self.create("CommandLine=sleep 1000", "Environment=A=hidden", "RestartAction=0",
+                    "Description=password=hidden")
+        script = self.done("export", "web")
+
+        def apply(text: str, *options: str) -> tuple[int, str]:
+            result = subprocess.run([*AS_READER, CLUSPORT, "apply", *options, "-"], input=text,
+                                    text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+            self.assertNotIn("hidden", result.stdout)
+            return result.returncode, result.stdout
+        code, said = apply(script.replace("sleep 1000", "sleep 2000"), "--dry-run")
+        self.assertEqual((code, sorted(line.split()[2] for line in said.splitlines()[:-1])),
+                         (0, ["CheckCommand", "CommandLine", "Description", "Environment"]))
+        self.assertEqual(apply(script.replace("RestartAction=0", "RestartAction=1"), "--dry-run")[0],
+                         3)
+        self.assertEqual(apply(script)[0], 1)
+        theirs = subprocess.run([*AS_READER, CLUSPORT, "export"], capture_output=True, text=True)
+        self.assertEqual(run_shell("-c", "clusport apply -", input=theirs.stdout).returncode, 2)
+        self.assertEqual(self.done("export", "web"), script)
+
     def test_the_files_of_the_notifier_are_private(self) -> None:
         webhook, settings = Webhook(self), self.folder / "notify"
         webhook.start()
