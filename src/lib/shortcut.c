@@ -32,24 +32,33 @@ static bool do_proofs_hold_locked(const struct session *s)
 
 /* ---- the event that the thread has just taken ---- */
 
+atomic_bool shortcut_wants_events;
+
 static thread_local struct taken_event {
-    bool is_wanted;    /* only a thread that opens resources pays for the copy */
-    uint64_t revision; /* 0 if there is none */
-    int64_t run_ns;    /* identifies the feed */
-    char id[64], name[256], type[128];
+    uint64_t revision;       /* 0 if there is none */
+    int64_t run_ns;          /* identifies the feed */
+    const char *name, *type; /* these point behind the id */
+    char id[1024];
 } taken;
 
-#define COPY_IF_FITS(array, text) (memccpy(array, text, '\0', sizeof(array)) != NULL)
-
+/* A record has its texts in a row, from the id to the type. One copy is quicker than three. */
 void shortcut_note_event(const struct feed *feed, const struct change *c)
 {
-    struct taken_event *e = &taken;
-    if (change_kinds[c->kind].object != OBJECT_RESOURCE || !e->is_wanted)
+    static_assert(RECORD_TEXT_OBJECT_ID < RECORD_TEXT_NAME &&
+                  RECORD_TEXT_NAME < RECORD_TEXT_TYPE_NAME);
+    if (change_kinds[c->kind].object != OBJECT_RESOURCE || c->initial)
         return;
-    const bool fits = COPY_IF_FITS(e->id, c->object_id) && COPY_IF_FITS(e->name, c->name) &&
-                      COPY_IF_FITS(e->type, c->type_name);
-    e->revision = fits && !c->initial ? c->revision : 0;
+    const size_t name_at = (uintptr_t)c->name - (uintptr_t)c->object_id;
+    const size_t type_at = (uintptr_t)c->type_name - (uintptr_t)c->object_id;
+    const size_t size = type_at + strlen(c->type_name) + 1;
+    if (name_at >= type_at || type_at >= size || size > sizeof(taken.id))
+        return;
+    struct taken_event *e = &taken;
+    e->revision = c->revision;
     e->run_ns = feed_incarnation_began_ns(feed);
+    e->name = e->id + name_at;
+    e->type = e->id + type_at;
+    memcpy(e->id, c->object_id, size);
 }
 
 /* Returns the generation of the connection whose feed proves the event, or 0. */
@@ -197,8 +206,7 @@ static uint32_t find_object_with_guess(struct api_object *o)
         return error;
     if (own->generation == generation && a.answer.size > 0)
         buffer_append(&own->answer, a.answer.data, a.answer.size); /* it stays empty on failure */
-    _cleanup_(feed_unrefp) struct feed *mapped = NULL;
-    if (wants_feed && session_feed_now(s, &mapped, NULL) != 0)
+    if (wants_feed && session_map_shared_feed(s) != 0)
         reason_set("");
     return set_object_id(o, a.id);
 }
@@ -209,7 +217,7 @@ uint32_t shortcut_open(struct api_object *o)
     if (error != 0)
         return error;
     if (o->type == OBJECT_RESOURCE) {
-        taken.is_wanted = true;
+        atomic_store_explicit(&shortcut_wants_events, true, memory_order_relaxed);
         if (taken.revision != 0 && (!strcmp(o->id, taken.name) || !strcmp(o->id, taken.id)))
             o->shortcut.generation = prove_taken_event(o->session);
     }

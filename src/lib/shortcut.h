@@ -2,6 +2,8 @@
 #ifndef LIB_SHORTCUT_H
 #define LIB_SHORTCUT_H
 
+#include <stdatomic.h>
+
 #include "base/buffer.h"
 #include "change/change.h"
 #include "feed/feed.h"
@@ -47,7 +49,10 @@ struct shortcut_object {
     uint64_t version;     /* of the feed, before the answer */
 };
 
-/* Notes the event that this thread has taken from this feed. */
+/* Only a program that has opened a resource pays for shortcut_note_event(). */
+extern atomic_bool shortcut_wants_events;
+/* Notes the event that this thread has taken. It is a record of this feed, as change_decode() has
+ * returned it. */
 void shortcut_note_event(const struct feed *feed, const struct change *c);
 /* Replaces the name of a new object by its id. */
 uint32_t shortcut_open(struct api_object *o);

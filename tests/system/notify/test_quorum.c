@@ -167,6 +167,22 @@ static void a_snapshot_waits_for_quorum(void **state)
 
 #define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
 
+/* An open brings along the answer to the question that the previous handle was asked. */
+static void no_earlier_answer_counts_without_quorum(void **state)
+{
+    HCHANGE port = watch(CLUSTER_CHANGE_QUORUM_STATE, 0);
+    for (int i = 0; i < 10; i++) { /* the answer counts for 10 ms, which may pass anyway */
+        assert_int_equal(GetClusterNodeState(OpenClusterNode(cluster, L"node1")), ClusterNodeUp);
+        HNODE node = OpenClusterNode(cluster, L"node1");
+        report(LOST);
+        expect_event(port, CLUSTER_CHANGE_QUORUM_STATE, 0, L"prod");
+        assert_int_equal(GetClusterNodeState(node), ClusterNodeStateUnknown);
+        assert_int_equal(GetLastError(), ERROR_CLUSTER_NODE_NOT_READY);
+        report(REGAINED);
+        expect_event(port, CLUSTER_CHANGE_QUORUM_STATE, 0, L"prod");
+    }
+}
+
 static void expect_vote(DWORD code, LPCWSTR node, DWORD wanted)
 {
     DWORD lost = 7;
@@ -318,6 +334,7 @@ int main(void)
         CLUSTER_TEST(reconnect_comes_when_the_node_answers_again),
         CLUSTER_TEST(a_port_is_stale_without_quorum),
         CLUSTER_TEST(a_snapshot_waits_for_quorum),
+        CLUSTER_TEST(no_earlier_answer_counts_without_quorum),
         CLUSTER_TEST(the_loss_of_a_voter_is_foretold),
         CLUSTER_TEST(a_restart_keeps_nothing_wrong),
         CLUSTER_TEST(quorum_of_a_lost_service_is_no_reconnect),
