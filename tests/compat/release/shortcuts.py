@@ -18,11 +18,12 @@ def play(library: Version, socket: str, rounds: int, has_shortcuts: bool) -> Non
 
 def restart_service(lab: Lab, node: str, version: Version) -> None:
     """The other node leads afterwards."""
-    lab.run(node, "sh", "-c", "pid=$(pgrep -x clusportd); kill $pid; while kill -0 $pid; do sleep 0.1; done")
+    lab.run(node, "sh", "-c",
+            "pid=$(pgrep -x clusportd); kill $pid; while kill -0 $pid; do sleep 0.1; done")
     lab.run("start", node, version=version)
+    change = "registry", "set", "Test", "node", node
     for each in NODES:
-        until(lambda: lab.clusport(version, each, "registry", "set", "Test", "node", node).returncode == 0,
-              f"a change through {each}")
+        until(lambda: lab.clusport(version, each, *change).returncode == 0, f"a change through {each}")
 
 
 def check(released, today, report):
@@ -33,7 +34,8 @@ def check(released, today, report):
             play(library, service.socket, 500, has_shortcuts)
         report.passed(f"the library of {library.name} with the service of {version.name}")
     if not shutil.which("pacemakerd"):
-        report.skipped("Pacemaker nodes", "Pacemaker is not installed; 'tools/setup pacemaker' installs it")
+        report.skipped("Pacemaker nodes",
+                       "Pacemaker is not installed; 'tools/setup pacemaker' installs it")
         return
     lab = Lab(today)
     try:

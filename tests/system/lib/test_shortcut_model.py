@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""What the library answers by itself equals a fresh read, on the embedded engine: test_shortcut_model.py BUILD."""
+"""The library's own answers equal fresh reads on one machine: test_shortcut_model.py BUILD."""
 
 import unittest
 
