@@ -21,7 +21,8 @@ enum preview_use {
 
 static void keep_previewed_actions(struct plan *p, const json_t *preview, enum preview_use use)
 {
-    if (*json_text_field(preview, "warning"))
+    /* The request itself warns too. */
+    if (p->cli->request.is_dry_run && *json_text_field(preview, "warning"))
         cli_note(p->cli, "warning: %s", json_text_field(preview, "warning"));
     JSON_FOREACH (action, json_object_get(preview, "actions")) {
         struct plan_object *r = map_get(p->resources_by_name, json_text_field(action, "resource"));
