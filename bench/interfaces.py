@@ -32,8 +32,9 @@ def make_rows(stack: ExitStack, build: str, size: int, shape_name: str) -> Itera
     yield from rows_of_all_objects(cluster, peers)
     yield from rows_of_one_object(cluster, peers)
     yield from rows_of_events(cluster, peers, count)
-    yield from rows_of_live_events(cluster, peers)
-    yield from rows_of_writes(cluster, peers)
+    if isinstance(cluster, SingleMachine):  # the peers write on one machine too
+        yield from rows_of_live_events(cluster, peers)
+        yield from rows_of_writes(cluster, peers)
     if shape_name == "usual":
         daemons = SingleMachine(stack, build, size // 10, Shape(agent="daemon"))
         yield Row("the start beside a tenth as many daemons", daemons.restart, None, LINEAR)

@@ -57,14 +57,14 @@ def rows_of_live_events(c: Cluster, peers: Peers) -> Iterator[Row]:
     add("first", True)
     ours = python(WATCH.format(socket=c.socket), "f'{e.kind} {e.name} {e.new}'")
     theirs = python(peers.redis_py + XREAD, """f'{e["kind"]} {e["name"]} {e["new"]}'""")
-    yield Row(f"Python: {meter.LIVE_EVENTS} live events",
+    yield Row("Python: 1,000 times a live event",
               meter.deliveries(ours, b"ready", c.pids, describe),
               Peer("redis-py xread", meter.deliveries(theirs, b"ready", peers.redis, add)), HALF)
 
     ours = curl(f"{c.url}/api/v1/events?filter=resource.common-property")
     request = json.dumps({"create_request": {"key": encode("/l")}})
     theirs = curl(f"{peers.url}/v3/watch", "--data", request)
-    yield Row(f"HTTP: {meter.LIVE_EVENTS} live events",
+    yield Row("HTTP: 1,000 times a live event",
               meter.deliveries(ours, b"caught-up", [*c.pids, c.server.pid], describe),
               Peer("etcd's HTTP watch", meter.deliveries(theirs, b"created", peers.etcd, put,
                                                          shown=lambda _: b'"kv"')), HALF)
@@ -93,8 +93,7 @@ def rows_of_writes(c: Cluster, peers: Peers) -> Iterator[Row]:
     etcd3 = Peer("python-etcd3 put",
                  meter.expression(setup, repeated("e.put('/w', v)"), WRITES, peers.etcd))
     calls = {"set_value()": "c.set_value('Bench', 'Value', v)",
-             "set_common()": f"c.resources[{name!r}].set_common({{'Description': v}})"}
-    if c.shape.properties:
-        calls["set()"] = f"c.resources[{name!r}].set({{'Value0': v}})"
+             "set_common()": f"c.resources[{name!r}].set_common({{'Description': v}})",
+             "set()": f"c.resources[{name!r}].set({{'Value0': v}})"}
     for row, call in calls.items():
         yield Row(f"Python: {WRITES} times {row}", c.python(repeated(call), WRITES), etcd3, HALF)

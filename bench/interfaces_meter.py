@@ -15,7 +15,7 @@ from typing import Optional
 
 PYTHON = "/usr/bin/python3"  # it has Debian's redis-py
 LIMIT_S = 600
-LIVE_EVENTS = 300
+LIVE_EVENTS = 150  # in one run
 
 Measure = Callable[[], float]  # one run, in seconds
 Check = Callable[[str], bool]
@@ -96,9 +96,9 @@ def run_to_success(argv: Sequence[str], pids: Sequence[int]) -> float:
 def deliveries(reader: Sequence[str], ready: bytes, pids: Sequence[int],
                write: Callable[[str, bool], None],
                shown: Callable[[str], bytes] = str.encode) -> Measure:
-    """Measures what a waiting reader adds to a write, in itself and in the servers. The next write
-    comes when the reader has printed what `shown` returns, and all are idle again. Each write is
-    compared with a following one that is not watched, because the machine's speed varies."""
+    """Measures what a waiting reader adds to a write, in itself and in the servers, times 1,000.
+    The next write comes when the reader has printed what `shown` returns, and all are idle again.
+    Each is compared with a following one that is not watched, as the machine's speed varies."""
     def median_cost(pids: Sequence[int], await_word: Callable[[bytes], None]) -> float:
         def cost(is_watched: bool) -> float:
             before, mark = cpu_seconds(pids), f"mark{time.time_ns()}"
@@ -121,7 +121,7 @@ def deliveries(reader: Sequence[str], ready: bytes, pids: Sequence[int],
                     output += chunk
             try:
                 await_word(ready)
-                return LIVE_EVENTS * (median_cost([*pids, client.pid], await_word) - alone)
+                return 1000 * (median_cost([*pids, client.pid], await_word) - alone)
             finally:
                 client.kill()
     return measure
