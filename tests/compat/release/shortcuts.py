@@ -23,7 +23,8 @@ def restart_service(lab: Lab, node: str, version: Version) -> None:
     lab.run("start", node, version=version)
     change = "registry", "set", "Test", "node", node
     for each in NODES:
-        until(lambda: lab.clusport(version, each, *change).returncode == 0, f"a change through {each}")
+        until(lambda: lab.clusport(version, each, *change).returncode == 0,
+              f"a change through {each}")
 
 
 def check(released, today, report):
