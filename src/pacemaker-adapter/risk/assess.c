@@ -527,6 +527,51 @@ static void add_deleted_anchors(const struct assessment *a)
     }
 }
 
+/* Returns the ids of the resources that a colocation places. */
+static GHashTable *list_colocated_resources(const xmlNode *cib)
+{
+    GHashTable *ids = g_hash_table_new(g_str_hash, g_str_equal);
+    CIB_FOREACH (n, cib_first(cib_first(cib, "configuration"), "constraints"), "rsc_colocation") {
+        if (cib_attribute(n, "rsc"))
+            g_hash_table_add(ids, (char *)cib_attribute(n, "rsc"));
+        CIB_FOREACH (set, n, "resource_set") {
+            CIB_FOREACH (reference, set, "resource_ref") {
+                if (cib_attribute(reference, "id"))
+                    g_hash_table_add(ids, (char *)cib_attribute(reference, "id"));
+            }
+        }
+    }
+    return ids;
+}
+
+/* A member whose colocation was deleted is still shown in its group, wherever it runs. Another
+ * colocation may be an administrator's replacement for ours. */
+static void add_untied_members(const struct assessment *a)
+{
+    g_autoptr(GHashTable) colocated = list_colocated_resources(a->view.cib);
+    RESOURCES_FOREACH (r, a->q->snapshot) {
+        if (!r->xml || !r->in || !r->in->has_anchor || g_hash_table_contains(colocated, r->id))
+            continue;
+        const char *name = obstacle_resource_name(r), *group = r->in->id;
+        g_autofree char *remedy = g_strdup_printf(
+            "This ties it to the group again, which may move it: cibadmin --create --scope "
+            "constraints --xml-text '<rsc_colocation id=\"clusapi-with-%s\" rsc=\"%s\" "
+            "with-rsc=\"%s\" score=\"INFINITY\"/>'",
+            r->id, r->id, group);
+        const struct risk_reason reason = {
+            .kind = "untied", .subject = r->id, .group = r->in, .remedy = remedy};
+        if (r->owner && r->in->owner && r->owner != r->in->owner)
+            reason_add(a->warnings, reason,
+                       "%s runs on %s, and its group %s on %s: its colocation was deleted", name,
+                       r->owner->name, group, r->in->owner->name);
+        else
+            reason_add(a->warnings, reason,
+                       "the colocation of %s was deleted, so nothing keeps it on the node of its "
+                       "group %s",
+                       name, group);
+    }
+}
+
 static void add_cluster_warnings(const struct assessment *a)
 {
     if (!a->view.state->fencing)
@@ -620,6 +665,7 @@ json_t *risk_assess(const struct risk_question *q)
     add_cluster_warnings(&a);
     add_overlooked_failures(&a);
     add_deleted_anchors(&a);
+    add_untied_members(&a);
     old_data_add_warnings(q->memory, q->snapshot, warnings);
 
     xmlDoc *base = simulated_cib_create(view.cib, s);

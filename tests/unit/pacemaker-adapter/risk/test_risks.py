@@ -135,6 +135,22 @@ class Risks(unittest.TestCase):
                       f"resources(group(native {members}))"):
             self.assertEqual(warnings(sound), [])
 
+    def test_deleted_colocation(self):
+        def warnings(constraints, node=1):
+            sketch = ("resources(anchor(web) member(web disk) member(web site)) "
+                      f"constraints(ties(web disk) {constraints}) disk@1(runs) site@{node}(runs) "
+                      "web@1(runs agent=ocf:clusport:group)")
+            return [each for each in assess(sketch)["warnings"] if each["kind"] == "untied"]
+        untied, = warnings("")
+        self.assertIn("nothing keeps it on the node of its group web", untied["text"])
+        self.assertIn('rsc="site" with-rsc="web" score="INFINITY"', untied["remedy"])
+        split, = warnings("", node=2)
+        self.assertIn("site runs on node2, and its group web on node1", split["text"])
+        for sound in ("ties(web site)", "rsc_colocation(own rsc=site with-rsc=disk score=INFINITY)",
+                      "rsc_colocation(own score=INFINITY resource_set(s resource_ref(disk) "
+                      "resource_ref(site)))"):
+            self.assertEqual(warnings(sound), [])
+
     def test_barred_nodes_are_notes(self):
         record = "id=app_last_failure_0"
         missing, cleanup = f"app@2(probe=5,{record}) ", " | clusport resource cleanup app"
