@@ -269,7 +269,7 @@ uint32_t handle_set_dependencies(struct model *m, const struct model_command *in
     for (size_t i = 0; i < d.providers.count && code == ERR_SUCCESS; i++)
         if (!list_contains(&r->providers, d.providers.items[i]))
             code = check_provider(m, r, d.providers.items[i]);
-    if (code == ERR_SUCCESS && !can_keep_state(r, &d))
+    if (code == ERR_SUCCESS && !can_keep_state(r, &d) && !model_has_dependencies(m, in))
         code = ERR_RESOURCE_ONLINE;
     if (code != ERR_SUCCESS)
         return code;

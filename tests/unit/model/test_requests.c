@@ -554,6 +554,11 @@ static void test_only_a_resource_that_is_down_can_lack_a_provider(void **state)
     assert_int_equal(create_resource(f, "web", "top"), 0);
     record_state(f, "a", RESOURCE_ONLINE);
     record_state(f, "c", RESOURCE_ONLINE_PENDING);
+    /* Those that it has are never refused, so two programs can make the same change. */
+    DEPEND(f, 0, "top", "[c]");
+    record_state(f, "top", RESOURCE_ONLINE_PENDING);
+    DEPEND(f, 0, "top", "[c]");
+    DEPEND(f, 0, "top", "");
     for (size_t k = 0; k < ARRAY_SIZE(states); k++) {
         const uint32_t refusal = states[k] == RESOURCE_FAILED ? 0 : ERR_RESOURCE_ONLINE;
         record_state(f, "top", states[k]);
