@@ -49,6 +49,14 @@ class Apply(Commits, Nodes):
         self.assertRegex(self.apply(0, [GROUP, self.app("server", 2)]), "warning: .* old properties .*: server")
         self.assertEqual(self.take_starts(), [])
 
+    def test_a_start_in_maintenance_mode_is_refused_first(self):
+        self.apply(0, [GROUP, self.app("server"), ONLINE])
+        self.command("cluster", "maintenance", "on")
+        self.addCleanup(self.command, "cluster", "maintenance", "off")
+        before = self.epoch()
+        self.assertIn("maintenance off", self.apply(1, [GROUP, self.app("server", 2), self.app("new")]))
+        self.assertEqual(self.epoch(), before)
+
     def test_what_pacemaker_cannot_store_changes_nothing(self):
         self.apply(0, [GROUP, self.app("server")])
         before = self.epoch()

@@ -129,6 +129,48 @@ class Commits(Applying):
             self.apply(0, self.command("export", "web"), "--dry-run")
             self.change(lines, ["other 1"])
 
+    def test_a_provider_in_between_spares_no_restart(self):
+        self.apply(0, [GROUP, self.app("db"), self.app("server"), depend("server", "db"), ONLINE])
+        self.change([GROUP, self.app("db", 2), self.app("cache"), self.app("server"),
+                     depend("cache", "db"), depend("server", "cache")], ["db 2", "cache 1", "server 1"])
+
+    def test_a_resource_takes_the_place_of_another(self):
+        # A Dummy's file is like an address: the stop of one resource takes it from all.
+        def holder(name, place):
+            return (f"clusport resource create --or-update {name} --group web "
+                    f"--type ocf:heartbeat:Dummy state={self.folder}/place{place}")
+
+        def places():
+            return [n for n in (1, 2, 3) if os.path.exists(f"{self.folder}/place{n}")]
+        self.apply(0, [GROUP, holder("a", 1), holder("b", 2), ONLINE])
+        with self.subTest("of one that is deleted"):
+            self.assertIn("--prune stops that first", self.apply(1, [GROUP, holder("a", 2)]))
+            self.apply(0, [GROUP, holder("a", 2)], "--prune")
+            self.assertEqual(places(), [2])
+        with self.subTest("of one that gets another"):
+            lines = [GROUP, holder("a", 3), holder("new", 2), depend("a", "new")]
+            self.assertIn("apply the change of 'a' first", self.apply(1, lines))
+            self.apply(0, lines[:2])
+            self.apply(0, lines)
+            self.assertEqual(places(), [2, 3])
+
+    def test_a_start_on_a_paused_node_is_refused_first(self):
+        self.apply(0, [GROUP, self.app("server"), ONLINE])
+        node = self.field("group", "web", "owner")
+        self.command("node", "pause", node)
+        self.addCleanup(self.command, "node", "resume", node)
+        before = self.command("export", "web")
+        self.assertIn("node resume", self.apply(1, [GROUP, self.app("server", 2), self.app("new")]))
+        self.assertEqual(self.command("export", "web"), before)
+        self.change([GROUP, self.app("server", 2)], ["server 2"])
+
+    def test_values_that_an_engine_rounds_are_no_drift(self):
+        lines = [GROUP, self.app("a", more="RestartPeriod=1500 RestartThreshold=999999"),
+                 self.app("b", more="RestartPeriod=0 IsAlivePollInterval=60s")]
+        self.apply(0, lines)
+        self.apply(0, lines, "--dry-run")
+        self.apply(3, [line.replace("=1500", "=2500") for line in lines], "--dry-run")
+
     def test_a_failed_change_is_reverted(self):
         good = [GROUP, self.app("server"), self.app("old"), ONLINE]
         self.apply(0, good)

@@ -176,6 +176,69 @@ static int check_planned_objects(struct plan *p, struct plan_list all)
     return 0;
 }
 
+/* ---- starts ---- */
+
+/* No preview knows a start after other steps, but what bars every start in a group is known now. */
+
+static size_t count_nodes_that_are(const json_t *nodes, const char *state)
+{
+    size_t count = 0;
+    JSON_FOREACH (node, nodes)
+        count += json_has_text(node, "state", state);
+    return count;
+}
+
+static int check_start_beside_paused_node(struct plan *p, const struct plan_object *r,
+                                          const json_t *nodes)
+{
+    if (!r->group->present)
+        return count_nodes_that_are(nodes, "Up") > 0
+                   ? 0
+                   : cli_fail(p->cli, 0,
+                              "cannot start resource '%s' on a paused node; `clusport node resume "
+                              "NODE` ends that",
+                              r->name);
+    _cleanup_object_ struct cli_object g = cli_object_open(p->cli, CLI_GROUP, r->group->name);
+    if (!g.handle)
+        return EXIT_ERROR;
+    DWORD error = ERROR_SUCCESS;
+    json_auto_t *preview = fetch_preview(g.handle, ClusportRequestOnline, NULL, &error);
+    return !preview && error == ERROR_SHARING_PAUSED
+               ? cli_fail(p->cli, error, "cannot start resource '%s'", r->name)
+               : 0;
+}
+
+static const struct plan_object *find_planned_start(struct plan_list resources)
+{
+    PLAN_FOREACH(r, resources)
+    if (r->starts && !r->is_up)
+        return r;
+    return NULL;
+}
+
+static int check_planned_starts(struct plan *p)
+{
+    const struct plan_object *r = find_planned_start(p->resources);
+    if (!r)
+        return 0;
+    json_auto_t *settings =
+        read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, ClusportPartPrivate);
+    if (json_has_text(settings, "Pacemaker.maintenance-mode", "true"))
+        return cli_fail(p->cli, 0,
+                        "cannot start resource '%s': the cluster is in maintenance mode; `clusport "
+                        "cluster maintenance off` ends that",
+                        r->name);
+    json_auto_t *nodes =
+        read_object_rows(p->cli->cluster, CLUSTER_OBJECT_TYPE_NODE, NULL,
+                         (const struct keyed_part[]){{"state", ClusportPartState}, {}});
+    int exit_code = 0;
+    PLAN_FOREACH(g, p->groups)
+    if (exit_code == 0 && count_nodes_that_are(nodes, "Paused") > 0 &&
+        (r = find_planned_start(g->members)))
+        exit_code = check_start_beside_paused_node(p, r, nodes);
+    return exit_code;
+}
+
 /* ---- parameters ---- */
 
 static void warn_of_unmanaged_resources(const struct plan *p)
@@ -214,5 +277,7 @@ int plan_check(struct plan *p)
     if (exit_code == 0)
         exit_code = check_planned_objects(p, p->resources);
     complain_about(NO_PLACE);
+    if (exit_code == 0)
+        exit_code = check_planned_starts(p);
     return exit_code ? exit_code : check_planned_parameters(p);
 }

@@ -128,7 +128,7 @@ static int compare_owners(const struct plan *p, struct plan_object *o)
     return 0;
 }
 
-/* ---- renamed resources ---- */
+/* ---- resources that take another's place ---- */
 
 /* Returns a malloc'ed text that is equal for resources that stand for the same thing: their type
  * with its required values, or with all values if it requires none. It is NULL if nothing tells.
@@ -160,8 +160,8 @@ static char *word_resource_identity(struct cli *cli, struct map *definitions, co
     return formatted_text("%s %.*s", type, (int)exact.size, (char *)exact.data);
 }
 
-static char *word_identity_of_leftover(struct plan *p, struct map *definitions,
-                                       const struct plan_object *r)
+static char *word_present_identity(struct plan *p, struct map *definitions,
+                                   const struct plan_object *r)
 {
     _cleanup_(object_settings_fini) struct object_settings settings = {};
     json_auto_t *items = or_exit(json_object());
@@ -177,7 +177,7 @@ static char *word_identity_of_leftover(struct plan *p, struct map *definitions,
     return word_resource_identity(p->cli, definitions, type, items);
 }
 
-static char *word_identity_of_new(struct plan *p, struct map *definitions,
+static char *word_wanted_identity(struct plan *p, struct map *definitions,
                                   const struct wanted_object *w)
 {
     json_auto_t *items = or_exit(json_object());
@@ -190,32 +190,69 @@ static char *word_identity_of_new(struct plan *p, struct map *definitions,
 }
 
 /* Both would run at once, and the stop of the old one would take the address, unit or disk away
- * from the new one. */
-static int refuse_renamed_resources(struct plan *p)
+ * from the other. Returns 0 or an exit code. */
+static int note_successor(const struct plan *p, const struct plan_object *r,
+                          struct plan_object *old)
 {
-    _cleanup_(map_destroyp) struct map *leftovers = or_exit(map_create());
+    complain_about(plan_place(r));
+    if (old->is_leftover && !r->present)
+        return cli_fail(p->cli, 0,
+                        "the new resource '%s' is the same as '%s', which the files lack; to "
+                        "rename it: clusport resource rename %s%s %s",
+                        r->name, old->name, *old->name == '-' || *r->name == '-' ? "-- " : "",
+                        shell_word(old->name), shell_word(r->name));
+    if (old->is_leftover && old->is_up && !p->prunes)
+        return cli_fail(p->cli, 0,
+                        "'%s' would be the same as '%s', which runs and which the files lack; "
+                        "--prune stops that first",
+                        r->name, old->name);
+    /* On Pacemaker its mere creation would do that: a probe finds it running, and it is stopped. */
+    if (old->is_up && !r->present)
+        return cli_fail(p->cli, 0,
+                        "the new resource '%s' is the same as '%s' is now, which runs; apply the "
+                        "change of '%s' first, and then add '%s'",
+                        r->name, old->name, old->name, r->name);
+    old->has_successor = true;
+    return 0;
+}
+
+/* Returns the malloc'ed identity that the plan takes from a resource, or gives it; or NULL. */
+static char *word_changed_identity(struct plan *p, struct map *definitions,
+                                   const struct plan_object *r, bool is_taken)
+{
+    if ((!r->is_leftover && r->present && !r->own.list) || (is_taken ? !r->present : !r->wanted))
+        return NULL;
+    _cleanup_free_ char *old = r->present ? word_present_identity(p, definitions, r) : NULL;
+    _cleanup_free_ char *new = r->wanted ? word_wanted_identity(p, definitions, r->wanted) : NULL;
+    return old && new && text_equal(old, new) ? NULL : is_taken ? TAKE_PTR(old) : TAKE_PTR(new);
+}
+
+/* Between resources that stay, the service orders the restarts. */
+static bool creates_or_leaves_resources(const struct plan *p)
+{
+    PLAN_FOREACH(r, p->resources)
+    if (r->is_leftover || !r->present)
+        return true;
+    return false;
+}
+
+static int find_successors(struct plan *p)
+{
+    _cleanup_(map_destroyp) struct map *taken = or_exit(map_create());
     _cleanup_(map_destroyp) struct map *definitions = or_exit(map_create());
     int exit_code = 0;
     PLAN_FOREACH(r, p->resources)
     {
-        _cleanup_free_ char *identity =
-            r->is_leftover ? word_identity_of_leftover(p, definitions, r) : NULL;
-        or_exit(identity && map_put(leftovers, identity, r) == -ENOMEM ? NULL : r);
+        _cleanup_free_ char *identity = word_changed_identity(p, definitions, r, true);
+        or_exit(identity && map_put(taken, identity, r) == -ENOMEM ? NULL : r);
     }
     PLAN_FOREACH(r, p->resources)
     {
-        _cleanup_free_ char *identity = exit_code == 0 && !r->present && map_count(leftovers) > 0
-                                            ? word_identity_of_new(p, definitions, r->wanted)
+        _cleanup_free_ char *identity = exit_code == 0 && map_count(taken) > 0
+                                            ? word_changed_identity(p, definitions, r, false)
                                             : NULL;
-        const struct plan_object *old = identity ? map_get(leftovers, identity) : NULL;
-        if (!old)
-            continue;
-        complain_about(plan_place(r));
-        exit_code = cli_fail(p->cli, 0,
-                             "the new resource '%s' is the same as '%s', which the files lack; to "
-                             "rename it: clusport resource rename %s%s %s",
-                             r->name, old->name, *old->name == '-' || *r->name == '-' ? "-- " : "",
-                             shell_word(old->name), shell_word(r->name));
+        struct plan_object *old = identity ? map_get(taken, identity) : NULL;
+        exit_code = old ? note_successor(p, r, old) : exit_code;
     }
     for (struct map_entry *e = map_first(definitions); e; e = map_next(definitions, e))
         json_decref(e->value);
@@ -247,8 +284,8 @@ int plan_compare(struct plan *p)
     exit_code = exit_code || !g->wanted ? exit_code : compare_declared_object(&values, g);
     PLAN_FOREACH(r, p->resources)
     exit_code = exit_code || !r->wanted ? exit_code : compare_declared_object(&values, r);
-    if (exit_code == 0)
-        exit_code = refuse_renamed_resources(p);
+    if (exit_code == 0 && creates_or_leaves_resources(p))
+        exit_code = find_successors(p);
     complain_about(NO_PLACE);
     return exit_code == 0 && p->present.types.error
                ? cli_fail(p->cli, p->present.types.error, "cannot read a resource type")

@@ -238,12 +238,30 @@ static bool keeps_dependent_leftover(const struct plan_object *g)
     return false;
 }
 
-static void plan_restarts_of_group(const struct plan_object *g)
+static bool starts_late(const struct plan_object *r)
+{
+    return r->is_late;
+}
+
+/* A new provider between a resource and one that restarts must not spare it that restart. */
+static bool still_needs_restarting_provider(const struct plan *p, const struct plan_object *r)
+{
+    for (size_t i = 0; i < r->present->providers.count; i++) {
+        const struct plan_object *old =
+            map_get(p->resources_by_name, r->present->providers.items[i]);
+        if (old && old->restarts)
+            return loses_clause_to(r, starts_late);
+    }
+    return false;
+}
+
+static void plan_restarts_of_group(const struct plan *p, const struct plan_object *g)
 {
     PLAN_FOREACH(r, g->members)
     {
-        r->restarts =
-            r->is_up && !r->stops && (r->restarts_itself || loses_clause_to(r, will_restart));
+        r->restarts = r->is_up && !r->stops &&
+                      (r->restarts_itself || loses_clause_to(r, will_restart) ||
+                       still_needs_restarting_provider(p, r));
         for (size_t i = 0; i < r->link_count && !r->is_online; i++)
             r->is_late |= r->links[i].provider->restarts || r->links[i].provider->is_late;
     }
@@ -256,13 +274,13 @@ static void plan_restarts_of_group(const struct plan_object *g)
         r->is_held = may_hold && r->restarts && r->runs &&
                      (r->links_late || loses_clause_to(r, is_held_back));
         r->stops_early =
-            r->is_held ||
-            (r->stops && (!r->is_leftover || g->stops || loses_clause_to(r, is_interrupted)));
+            r->is_held || (r->stops && (!r->is_leftover || r->has_successor || g->stops ||
+                                        loses_clause_to(r, is_interrupted)));
     }
 }
 
 void plan_restarts(struct plan *p)
 {
     PLAN_FOREACH(g, p->groups)
-    plan_restarts_of_group(g);
+    plan_restarts_of_group(p, g);
 }

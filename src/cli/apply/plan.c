@@ -258,6 +258,7 @@ int plan_read(struct plan *p)
     p->groups_by_name = or_exit(map_create());
     p->resources_by_name = or_exit(map_create());
     p->not_compared = or_exit(json_array());
+    p->kept = or_exit(json_array());
     p->other_actions = or_exit(json_array());
     /* A node without a majority may have an old configuration, and so may one that is behind. */
     const DWORD r = ClusportSync(p->cli->cluster, NULL);
@@ -303,6 +304,7 @@ void apply_plan_fini(struct plan *p)
     free(p->groups.items);
     free(p->resources.items);
     json_decref(p->not_compared);
+    json_decref(p->kept);
     json_decref(p->other_actions);
     configuration_fini(&p->present);
 }

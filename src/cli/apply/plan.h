@@ -55,6 +55,7 @@ struct plan_object {
     struct name_list owners; /* the nodes of its line; with --any a group has none */
     bool needs_restart;      /* it runs with other properties than it has */
     json_t *details;         /* all that for print.c, without secrets; or NULL */
+    bool has_successor;      /* another resource gets its address, disk or the like */
 
     /* These are the effects. */
     bool runs;      /* it should run afterwards */
@@ -66,7 +67,7 @@ struct plan_object {
     bool is_late;         /* it cannot, because it needs a resource that restarts */
     bool links_late;      /* it is up, and gets a provider that is not online by then */
     bool is_held;         /* so its restart is a stop, and a start after that provider's */
-    bool stops_early;     /* before the restarts; a leftover does only if it would restart too */
+    bool stops_early;     /* before the restarts; a leftover does only if it is in the way */
 
     bool has_gone_wrong; /* a wait for a resource of this group has failed */
 };
@@ -80,6 +81,7 @@ struct plan {
     struct plan_list groups;    /* all; a group comes after those that it starts after */
     struct plan_list resources; /* the members of these groups, in their order */
     json_t *not_compared;       /* the properties that a reader does not get */
+    json_t *kept;               /* the secrets that the files lack */
     json_t *other_actions;      /* from previews, for what effects.c does not foresee */
 };
 

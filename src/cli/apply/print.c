@@ -77,9 +77,10 @@ static json_t *list_planned_actions(const struct plan *p)
 
 json_t *plan_to_json(const struct plan *p)
 {
-    json_t *plan = or_exit(json_pack("{s:i, s:[], s:o, s:[], s:O, s:[]}", "version", 1, "changes",
-                                     "actions", list_planned_actions(p), "leftovers",
-                                     "not_compared", p->not_compared, "other_groups"));
+    json_t *plan =
+        or_exit(json_pack("{s:i, s:[], s:o, s:[], s:O, s:O, s:[]}", "version", 1, "changes",
+                          "actions", list_planned_actions(p), "leftovers", "not_compared",
+                          p->not_compared, "kept", p->kept, "other_groups"));
     PLAN_FOREACH(g, p->groups)
     {
         add_planned_change(p, g, plan);
@@ -157,12 +158,17 @@ int print_plan_text(const json_t *plan)
     JSON_FOREACH (o, json_object_get(plan, "not_compared"))
         print_plan_line("not compared: %s of '%s', which only administrators can read",
                         json_text_field(o, "property"), json_text_field(o, "name"));
+    JSON_FOREACH (o, json_object_get(plan, "kept"))
+        print_plan_line(
+            "kept: %s of '%s', a secret that the files lack; an `unset` line removes it",
+            json_text_field(o, "property"), json_text_field(o, "name"));
     if (json_array_size(others) > 0) {
         _cleanup_free_ char *names = join_some(others, FEW_NAMES);
         print_plan_line("groups that the files do not name: %s", names);
     }
+    const bool has_gaps = json_array_size(json_object_get(plan, "not_compared")) > 0 ||
+                          json_array_size(json_object_get(plan, "kept")) > 0;
     if (!json_is_set(plan, "differs"))
-        puts(json_array_size(json_object_get(plan, "not_compared")) > 0 ? "nothing else differs"
-                                                                        : "nothing differs");
+        puts(has_gaps ? "nothing else differs" : "nothing differs");
     return flush_output();
 }

@@ -142,11 +142,10 @@ static void note_changed_value(struct compared_scope *s, const char *name, const
     s->may_lack_value |= !new || !*new;
 }
 
-static void note_uncompared_value(const struct compared_scope *s, const char *name)
+static void note_unchanged_value(json_t *list, const struct compared_scope *s, const char *name)
 {
-    json_push(s->comparison->plan->not_compared,
-              json_pack("{s:s, s:s, s:s}", "kind", object_type_word(s->o->kind), "name", s->o->name,
-                        "property", name));
+    json_push(list, json_pack("{s:s, s:s, s:s}", "kind", object_type_word(s->o->kind), "name",
+                              s->o->name, "property", name));
 }
 
 /* ---- values that the files name ---- */
@@ -169,22 +168,38 @@ static bool is_parsed_value_equal(const struct property_arguments *one, const ch
     return now->kind == LISTED_LIST && count == json_array_size(value);
 }
 
-/* Pacemaker shows no interval of its own for a resource that has its type's. */
-static bool is_interval_of_type(const struct compared_scope *s,
-                                const struct property_arguments *one,
-                                const struct listed_property *now)
+constexpr json_int_t PACEMAKER_INFINITY = 1000000;
+
+/* Returns what Pacemaker shows after a common property is set to this number. It has whole seconds
+ * and a highest count, and shows no interval of its own for a resource that has its type's. */
+static json_int_t number_as_on_pacemaker(const struct compared_scope *s, const char *name,
+                                         json_int_t number)
 {
-    if (!s->is_common || strcmp(now->name, "IsAlivePollInterval") != 0 ||
-        listed_number(now) != UINT32_MAX)
+    if (strcmp(name, "RestartPeriod") == 0 && number != UINT32_MAX)
+        return MAX(number / 1000, (json_int_t)1) * 1000;
+    if (strcmp(name, "RestartThreshold") == 0 && number + 1 >= PACEMAKER_INFINITY)
+        return UINT32_MAX;
+    if (strcmp(name, "IsAlivePollInterval") != 0)
+        return number;
+    json_auto_t *usual =
+        read_object_part(s->comparison->plan->cli->cluster, CLUSTER_OBJECT_TYPE_RESOURCE_TYPE,
+                         s->o->wanted->type, ClusportPartCommon);
+    return usual && json_number_field(usual, name) == number ? UINT32_MAX : number;
+}
+
+static bool is_equal_on_pacemaker(const struct compared_scope *s,
+                                  const struct property_arguments *one,
+                                  const struct listed_property *now)
+{
+    if (!s->is_common || !s->o->group || now->kind != LISTED_NUMBER)
         return false;
-    HCLUSTER cluster = s->comparison->plan->cli->cluster;
-    json_auto_t *facts =
-        read_object_part(cluster, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, ClusportPartReadOnly);
-    json_auto_t *usual = read_object_part(cluster, CLUSTER_OBJECT_TYPE_RESOURCE_TYPE,
-                                          s->o->wanted->type, ClusportPartCommon);
     json_auto_t *parsed = properties_to_json(one->list, one->list_size);
-    return json_number_field(facts, "MaxNumberOfNodes") > 1 &&
-           json_equal(find_property_of(parsed, now->name), find_property_of(usual, now->name));
+    const json_int_t number = json_integer_value(find_property_of(parsed, now->name));
+    if (number_as_on_pacemaker(s, now->name, number) != listed_number(now))
+        return false;
+    json_auto_t *facts = read_object_part(s->comparison->plan->cli->cluster,
+                                          CLUSTER_OBJECT_TYPE_CLUSTER, NULL, ClusportPartReadOnly);
+    return json_number_field(facts, "MaxNumberOfNodes") > 1;
 }
 
 static int compare_named_value(struct compared_scope *s, const char *name, char *item)
@@ -196,7 +211,7 @@ static int compare_named_value(struct compared_scope *s, const char *name, char 
     _cleanup_free_ char *old = exists ? word_present_value(&now) : NULL;
     if (s->o->present && p->present.types.is_reader &&
         (is_withheld_name(s, name) || (old && secret_is_in_value(old)))) {
-        note_uncompared_value(s, name);
+        note_unchanged_value(p->not_compared, s, name);
         return 0;
     }
     if (s->o->present && strcmp(old ? old : "", value) == 0)
@@ -214,7 +229,7 @@ static int compare_named_value(struct compared_scope *s, const char *name, char 
         return cli_usage(p->cli, "the value of '%s' does not fit its format", name);
     if (complaint)
         return cli_usage(p->cli, "%s", complaint);
-    if (exists && (is_parsed_value_equal(&one, name, &now) || is_interval_of_type(s, &one, &now)))
+    if (exists && (is_parsed_value_equal(&one, name, &now) || is_equal_on_pacemaker(s, &one, &now)))
         return 0;
     _cleanup_free_ char *warning = s->is_common ? short_time_warning(name, value) : NULL;
     if (warning)
@@ -295,10 +310,13 @@ static void reset_unnamed_values(struct compared_scope *s)
         const struct object_setting *setting = &c->settings.items[i];
         const char *name = setting->property.name;
         const struct wanted_value *v = s->named ? map_get(s->named, name) : NULL;
-        if (v ? !v->is_unset : setting->is_secret || setting->has_password)
+        if (v && !v->is_unset)
             continue;
-        if (setting->omission == OMISSION_WITHHELD) {
-            note_uncompared_value(s, name);
+        if (!v && (setting->is_secret || setting->has_password)) {
+            if (setting->omission == OMISSION_NONE)
+                note_unchanged_value(c->plan->kept, s, name);
+        } else if (setting->omission == OMISSION_WITHHELD) {
+            note_unchanged_value(c->plan->not_compared, s, name);
         } else if (v || setting->omission == OMISSION_NONE) {
             _cleanup_free_ char *old = word_present_value(&setting->property);
             item_list_append(&s->resets, name);

@@ -376,6 +376,8 @@ static int check_wanted_objects(struct wanted *w, const struct map *all, size_t 
     for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
         struct wanted_object *o = e->value;
         complain_about(o->first_use);
+        if (o->first_use.file && !o->is_created && strchr(o->name, '=')) /* it may be a secret */
+            return cli_usage(w->cli, "the %s's name must come before NAME=VALUE", kind_word_of(o));
         if (o->first_use.file && !o->is_created)
             return cli_usage(w->cli, "no line creates the %s '%s'", kind_word_of(o), o->name);
         const int exit_code = check_wanted_links(w, o);

@@ -41,6 +41,7 @@ class Files(Machine):
             (2, "declares nothing", "clusport resource delete old"),
             (2, "needs quotes", f"clusport resource set db Environment=A=1 {SECRET}"),
             (2, "does not fit its format", f"clusport resource set db \"Environment='A={SECRET}\""),
+            (2, "name must come before", f"clusport resource set Environment=A={SECRET} StopSignal=INT"),
             (2, "--secret would ask", "clusport resource set db --secret Environment"),
             (2, "'--secrets' is not understood", f"clusport resource set db CommandLine=app --secrets={SECRET}"),
             (2, "--host belongs", "clusport resource set db --unchecked --host=other"),
@@ -133,8 +134,9 @@ class Files(Machine):
             said = self.apply(3 if options else 0, lines, secrets, *options)
             self.assertNotIn(SECRET, said)
             self.assertIn("Environment", said)
-        self.apply(0, lines, "--dry-run")
-        said = self.apply(0, [GROUP, self.app("db", 2, "Environment="), lines[2] + " fake=plain"])
+        said = self.apply(0, lines, "--dry-run")
+        self.assertRegex(said, "^kept: Environment of 'db'.*\nkept: fake of 'share'.*\nnothing else differs")
+        said += self.apply(0, [GROUP, self.app("db", 2, "Environment="), lines[2] + " fake=plain"])
         self.assertIn("set CommandLine (not shown)", said)
         self.assertNotIn(SECRET, said + self.done("export"))
 
@@ -143,7 +145,7 @@ class Files(Machine):
         self.do("group create other")
         lines, before = [GROUP, self.app("db", more="RestartPeriod=1m")], self.revision()
         usual = str(self.field("resource", "db", "common")["RestartPeriod"])
-        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "other_groups": ["other"],
+        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "kept": [], "other_groups": ["other"],
                 "leftovers": [{"kind": "resource", "name": "old", "group": "web"}],
                 "actions": [{"action": "restart", "resource": "db", "group": "web"}],
                 "changes": [{"kind": "resource", "name": "db", "group": "web", "change": "update", "details": [
@@ -154,6 +156,17 @@ class Files(Machine):
         before = self.revision()
         self.assertEqual([self.plan(3, lines, "--dry-run")["changed"], self.plan(0, lines)["changed"], self.revision()],
                          [False, False, before])
+
+    def test_one_machine_compares_times_exactly(self):
+        self.apply(0, [GROUP, self.app("db", more="RestartPeriod=1s")])
+        self.apply(3, [GROUP, self.app("db", more="RestartPeriod=1500")], "--dry-run")
+
+    def test_a_new_group_cannot_start_on_a_paused_machine(self):
+        self.do("node pause node1")
+        before = self.revision()
+        self.assertIn("node resume", self.apply(1, [GROUP, self.app("db"), ONLINE]))
+        self.assertEqual(self.revision(), before)
+        self.apply(0, [GROUP, self.app("db")])
 
     def test_a_stored_property_gets_its_restart(self):
         self.apply(0, [GROUP, self.app("db"), ONLINE])
