@@ -292,7 +292,8 @@ uint32_t shortcut_ask(struct api_object *o, const struct rpc_op *op, void *args,
         return 0;
     pthread_mutex_lock(&s->lock);
     const bool has_shortcut = s->generation == o->shortcut.generation &&
-                              o->context.generation == 0 && encode_question(op, args, &q);
+                              o->context.generation == 0 && encode_question(op, args, &q) &&
+                              memcmp(&s->shortcut.declined, &q, sizeof(q)) != 0;
     if (has_shortcut) {
         if (!o->shortcut.was_asked)
             s->shortcut.guesses[o->type] = q;
@@ -311,6 +312,11 @@ uint32_t shortcut_ask(struct api_object *o, const struct rpc_op *op, void *args,
     const uint32_t error = call_shortcut(s, &private_op_AskObject, &a, arena, &generation);
     if (error != 0)
         return error;
+    if (a.answer.size == 0) {
+        pthread_mutex_lock(&s->lock);
+        s->shortcut.declined = q;
+        pthread_mutex_unlock(&s->lock);
+    }
     if (generation != o->shortcut.generation || a.answer.size == 0)
         return SHORTCUT_NONE;
     return decode_answer(op, a.answer.data, a.answer.size, args, arena);

@@ -35,6 +35,7 @@ struct shortcut_question {
 struct shortcut_session {
     uint64_t old_generation;                           /* its service lacks the operations */
     struct shortcut_question guesses[OBJECT_NODE + 1]; /* for the next open of each type */
+    struct shortcut_question declined;                 /* the last one that needed a context */
     unsigned unproven_guesses;                         /* the feed was not mapped for these */
     const void *newest[64]; /* open handles that may have no context, the oldest first */
     size_t newest_count;

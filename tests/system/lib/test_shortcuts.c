@@ -134,6 +134,12 @@ static void visit_for_status(void)
     ask_another(CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
 }
 
+static void visit_for_disk(void)
+{
+    assert_int_equal(ask_by_name(L"another", CLUSCTL_RESOURCE_STORAGE_GET_DISK_INFO).error,
+                     ERROR_INVALID_FUNCTION);
+}
+
 static void visit_group(void)
 {
     HGROUP g = OpenClusterGroupEx(cluster, L"all", GENERIC_ALL, NULL);
@@ -168,6 +174,13 @@ static void the_same_question_needs_one_request_and_another_two(void **state)
     assert_int_equal(count_requests(visit_for_type, visit_node), 2);
     /* This answer can change without a transaction. */
     assert_int_equal(count_requests(visit_for_status, visit_for_status), 2);
+}
+
+/* These are the open, the context, the question and the close. */
+static void a_repeated_question_that_needs_a_context_is_sent_once(void **state)
+{
+    assert_int_equal(count_requests(visit_for_disk, visit_for_disk), 4);
+    assert_int_equal(count_requests(visit_for_type, visit_for_type), 1);
 }
 
 static void a_program_without_a_port_gets_there_too(void **state)
@@ -463,6 +476,7 @@ int main(int argc, char **)
     const struct CMUnitTest tests[] = {
         SHORTCUT_TEST(the_event_just_taken_needs_no_request),
         SHORTCUT_TEST(the_same_question_needs_one_request_and_another_two),
+        SHORTCUT_TEST(a_repeated_question_that_needs_a_context_is_sent_once),
         OWN_CLUSTER_TEST(a_program_without_a_port_gets_there_too, cluster_setup),
         SHORTCUT_TEST(no_change_is_missed),
         SHORTCUT_TEST(an_event_that_was_outdated_before_it_was_taken_tells_nothing),
