@@ -4,14 +4,17 @@
 
 import os
 import re
+import subprocess
 
 import clusport
-from files import read, write_script
-from harness import LIMIT, main, until
+from files import read, write, write_script
+from harness import CLUSPORT, LIMIT, main, until
 from nodes import FOLDER, Nodes
 
 STARTS = f"{FOLDER}/starts"
 # With fake=bad a resource cannot start. With fake=poison the others on its node cannot.
+# With fake=slow its start lasts until the file GO exists.
+GO = f"{FOLDER}/go"
 AGENT = f"""state=/run/noting-$OCF_RESOURCE_INSTANCE
 case $1 in
 meta-data) echo '<resource-agent name="Dummy"><version>1.1</version><parameters>
@@ -19,6 +22,7 @@ meta-data) echo '<resource-agent name="Dummy"><version>1.1</version><parameters>
     <parameter name="more"><content type="string"/></parameter></parameters><actions/>
     </resource-agent>' ;;
 start) echo $OCF_RESOURCE_INSTANCE $OCF_RESKEY_fake $OCF_RESKEY_more >>{STARTS}
+    while [ "$OCF_RESKEY_fake" = slow ] && [ ! -e {GO} ]; do sleep 0.1; done
     [ "$OCF_RESKEY_fake" != bad ] && ! grep -qs poison /run/noting-* &&
         echo "$OCF_RESKEY_fake" >"$state" ;;
 stop) rm -f "$state" ;;
@@ -82,6 +86,17 @@ class Reconfigure(Nodes):
             self.change(db={"fake": "1"})
             self.assertEqual(self.take_starts()[-2:], ["db 1 1", "app 1"])
             self.assertEqual(self.cluster.groups["web"].state, "Online")
+
+    def test_wait_names_the_start_that_holds_it_up(self):
+        self.addCleanup(write, GO, "")
+        self.cluster.reconfigure({"app": {"fake": "slow"}}, wait=False)
+        until(lambda: "app slow" in read(STARTS))
+        self.cluster.reconfigure({"db": {"fake": "2"}}, wait=False)
+        wait = self.spawn(["node1"], CLUSPORT, "resource", "online", "db", "--wait", "--timeout",
+                          f"{LIMIT}s", stderr=subprocess.PIPE)
+        self.assertIn("still waiting: resource 'app' is OnlinePending", wait.stderr.readline())
+        write(GO, "")
+        self.assertEqual(wait.wait(LIMIT), 0)
 
     def test_stopped_resource_stays_so(self):
         self.cluster.resources["app"].offline(wait=True)

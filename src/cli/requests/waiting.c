@@ -9,6 +9,7 @@
 
 #include "base/macro.h"
 #include "cli/objects/last_error.h"
+#include "cli/objects/reading.h"
 #include "cli/requests/deadline.h"
 #include "cli/requests/reasons.h"
 #include "cli/session/supervision.h"
@@ -38,6 +39,21 @@ struct progress {
     char *reported;
 };
 
+/* Returns a malloc'ed text, which may be empty. Pacemaker gives an online resource its new
+ * parameters only after the operations that are under way, so its group may have the reason. */
+static char *explain_target(struct cli *cli, const struct target *t)
+{
+    char *text = explain_wait(cli, t->type, t->name);
+    if (*text || t->type != CLI_RESOURCE || t->goal != ClusportGoalOnline)
+        return text;
+    json_auto_t *group =
+        read_object_part(cli->cluster, CLUSTER_OBJECT_TYPE_RESOURCE, t->name, ClusportPartGroup);
+    if (!json_is_string(group))
+        return text;
+    free(text);
+    return explain_wait(cli, CLI_GROUP, json_string_value(group));
+}
+
 /* Prints what the wait is for, unless that is nothing or the same as the last time. */
 static BOOL WINAPI on_wait_progress(const CLUSPORT_PROGRESS *now)
 {
@@ -46,8 +62,8 @@ static BOOL WINAPI on_wait_progress(const CLUSPORT_PROGRESS *now)
     if (status == ERROR_IO_PENDING && deadline_left(&p->next_report) > 0)
         return TRUE;
     p->next_report = deadline_after(CHECK_REASONS_MS);
-    char *text = status == ERROR_IO_PENDING ? explain_wait(p->cli, p->target->type, p->target->name)
-                                            : error_text(status);
+    char *text =
+        status == ERROR_IO_PENDING ? explain_target(p->cli, p->target) : error_text(status);
     if (*text && (!p->reported || strcmp(text, p->reported) != 0)) {
         cli_note(NULL, "still waiting: %s", text);
         p->next_report = deadline_after(REPORT_AGAIN_MS);
