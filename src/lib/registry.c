@@ -111,26 +111,6 @@ LONG WINAPI ClusterRegCloseKey(HKEY hKey)
     return (LONG)object_close(hKey, LIB_HANDLE_KEY);
 }
 
-static char *join_key_path(const char *path, const char *subkey)
-{
-    return text_format("%s%s%s", path, *path && *subkey ? "\\" : "", subkey);
-}
-
-/* Opens a subkey. The parent is read first, because a deleted parent and a missing subkey have
- * different errors. */
-static DWORD open_subkey(struct api_object *parent, const char *subkey, REGSAM access, void **ret)
-{
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct cmrp_OpenKey a = {.subkey = (char *)subkey, .access = access};
-    DWORD error = object_call(parent, NULL, &cmrp_op_OpenKey, &a, &arena);
-    if (error != ERROR_SUCCESS)
-        return error;
-    object_close_context(parent->cluster, LIB_HANDLE_KEY, &a.key);
-    _cleanup_free_ char *path = join_key_path(parent->id, subkey);
-    return path ? object_open(parent->cluster, LIB_HANDLE_KEY, path, access, ret)
-                : ERROR_NOT_ENOUGH_MEMORY;
-}
-
 LONG WINAPI ClusterRegOpenKey(HKEY hKey, LPCWSTR lpszSubKey, REGSAM samDesired, PHKEY phkResult)
 {
     API_CALL;
@@ -141,32 +121,12 @@ LONG WINAPI ClusterRegOpenKey(HKEY hKey, LPCWSTR lpszSubKey, REGSAM samDesired, 
     if (!parent)
         return ERROR_INVALID_HANDLE;
     DWORD error = phkResult ? api_text(lpszSubKey, &subkey, &arena) : ERROR_INVALID_PARAMETER;
+    struct cmrp_OpenKey a = {.subkey = subkey, .access = samDesired};
     if (error == ERROR_SUCCESS)
-        error = open_subkey(parent, subkey, samDesired, &key);
+        error = object_open_subkey(parent, subkey, samDesired, &cmrp_op_OpenKey, &a, &a.key, &key);
     if (error == ERROR_SUCCESS)
         *phkResult = key;
     return (LONG)error;
-}
-
-#define CREATE_KEY_ATTEMPTS 10
-
-static DWORD create_subkey(struct api_object *parent, struct cmrp_CreateKey *a, unsigned attempts,
-                           void **ret)
-{
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    DWORD error = object_call(parent, NULL, &cmrp_op_CreateKey, a, &arena);
-    if (error != ERROR_SUCCESS)
-        return error;
-    object_close_context(parent->cluster, LIB_HANDLE_KEY, &a->key);
-    _cleanup_free_ char *path = join_key_path(parent->id, a->subkey);
-    error = path ? object_open(parent->cluster, LIB_HANDLE_KEY, path, a->access, ret)
-                 : ERROR_NOT_ENOUGH_MEMORY;
-    if (error != ERROR_FILE_NOT_FOUND)
-        return error_once_begun(error);
-    /* Another program has deleted the key since, as when it releases a lock. */
-    return a->disposition == REG_OPENED_EXISTING_KEY && attempts > 1
-               ? create_subkey(parent, a, attempts - 1, ret)
-               : RPC_S_CALL_FAILED;
 }
 
 LONG WINAPI ClusterRegCreateKey(HKEY hKey, LPCWSTR lpszSubKey, DWORD dwOptions, REGSAM samDesired,
@@ -185,7 +145,7 @@ LONG WINAPI ClusterRegCreateKey(HKEY hKey, LPCWSTR lpszSubKey, DWORD dwOptions, 
     if (error != ERROR_SUCCESS)
         return (LONG)error;
     struct cmrp_CreateKey a = {.subkey = subkey, .options = dwOptions, .access = samDesired};
-    error = create_subkey(parent, &a, CREATE_KEY_ATTEMPTS, &key);
+    error = object_open_subkey(parent, subkey, samDesired, &cmrp_op_CreateKey, &a, &a.key, &key);
     if (error != ERROR_SUCCESS)
         return (LONG)error;
     *phkResult = key;

@@ -468,6 +468,21 @@ static void handles_count_against_the_quota_until_they_are_closed(void **state)
     assert_non_null(OpenClusterNode(cluster, L"node1"));
 }
 
+static void a_subkey_needs_one_request_and_outlasts_a_restart(void **state)
+{
+    HKEY root = GetClusterKey(cluster, KEY_ALL_ACCESS), made, opened;
+    requests = 0;
+    assert_ok(ClusterRegCreateKey(root, L"a", 0, KEY_ALL_ACCESS, NULL, &made, NULL));
+    assert_ok(ClusterRegCreateKey(made, L"b", 0, KEY_ALL_ACCESS, NULL, &made, NULL));
+    assert_ok(ClusterRegOpenKey(root, L"A\\B", KEY_READ, &opened));
+    assert_ok(ClusterRegSetValue(made, L"v", REG_BINARY, (const BYTE *)"x", 1));
+    assert_int_equal(requests, 4);
+    service_restart(service);
+    assert_ok(ClusterRegQueryValue(opened, L"v", NULL, NULL, NULL));
+    assert_ok(ClusterRegDeleteKey(root, L"a\\b"));
+    assert_int_equal(ClusterRegQueryValue(made, L"v", NULL, NULL, NULL), ERROR_KEY_DELETED);
+}
+
 #define SHORTCUT_TEST(test) OWN_CLUSTER_TEST(test, setup)
 
 /* With an argument it runs the cases that take seconds. */
@@ -478,6 +493,7 @@ int main(int argc, char **)
         SHORTCUT_TEST(the_same_question_needs_one_request_and_another_two),
         SHORTCUT_TEST(a_repeated_question_that_needs_a_context_is_sent_once),
         OWN_CLUSTER_TEST(a_program_without_a_port_gets_there_too, cluster_setup),
+        SHORTCUT_TEST(a_subkey_needs_one_request_and_outlasts_a_restart),
         SHORTCUT_TEST(no_change_is_missed),
         SHORTCUT_TEST(an_event_that_was_outdated_before_it_was_taken_tells_nothing),
         SHORTCUT_TEST(an_event_of_another_cluster_tells_nothing),
