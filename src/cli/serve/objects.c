@@ -6,6 +6,8 @@
 
 #include <clusport.h>
 
+#include "base/json_text.h"
+#include "base/json_write.h"
 #include "base/macro.h"
 #include "cli/objects/selection_options.h"
 #include "cli/serve/query.h"
@@ -47,6 +49,40 @@ static char *list_snapshot_kinds(void)
     return kinds;
 }
 
+/* Returns the comma or brace after a value of compact JSON. */
+static const char *skip_json_value(const char *at)
+{
+    bool is_quoted = false;
+    for (unsigned depth = 0; *at; at++) {
+        if (*at == '"')
+            is_quoted = !is_quoted;
+        else if (is_quoted)
+            at += *at == '\\' && at[1];
+        else if (*at == '{' || *at == '[')
+            depth++;
+        else if (depth == 0 && (*at == ',' || *at == '}'))
+            break;
+        else if (*at == '}' || *at == ']')
+            depth--;
+    }
+    return at;
+}
+
+/* Returns the members of an event, each as a string with its JSON. Trees of the values would cost
+ * more than all the rest. The library writes no spaces, and these keys are short and plain. */
+static json_t *split_event(const char *at)
+{
+    json_t *members = or_exit(json_object());
+    for (const char *colon; (*at == '{' || *at == ',') && (colon = strstr(at, "\":"));) {
+        const char *name = at + strlen(",\""), *value = colon + strlen("\":");
+        char key[32] = "";
+        memcpy(key, name, MIN((size_t)(colon - name), sizeof(key) - 1));
+        at = skip_json_value(value);
+        json_put(members, key, or_exit(json_stringn_nocheck(value, (size_t)(at - value))));
+    }
+    return members;
+}
+
 static void copy_event_field(json_t *object, const char *key, const json_t *event, const char *from)
 {
     json_t *value = json_object_get(event, from);
@@ -54,22 +90,20 @@ static void copy_event_field(json_t *object, const char *key, const json_t *even
         json_put(object, key, json_incref(value));
 }
 
-/* Adds an event to its object. `index` has the objects by their type and id. */
-static DWORD add_listed_event(json_t *objects, json_t *index, const CLUSPORT_NOTIFICATION *n)
+/* Adds an event to its object. `objects` has them by their type and id, in the form of
+ * split_event(). */
+static void add_listed_event(json_t *objects, const CLUSPORT_NOTIFICATION *n)
 {
     static const char *const facts[] = {"id",    "name", "type",   "group",  "parent",
                                         "owner", "node", "detail", "failure"};
-    json_auto_t *event = json_loads(n->pszFormatted, JSON_ALLOW_NUL, NULL);
-    if (!event)
-        return ERROR_INVALID_DATA;
+    json_auto_t *event = split_event(n->pszFormatted);
     _cleanup_free_ char *key = join_two(n->pszObject, "/", json_text_field(event, "id"));
-    json_t *object = json_object_get(index, key);
+    json_t *object = json_object_get(objects, key);
     if (!object) {
-        object = or_exit(json_pack("{s:s}", "object", n->pszObject));
+        object = or_exit(json_pack("{s:s++}", "object", "\"", n->pszObject, "\""));
         for (size_t i = 0; i < ARRAY_SIZE(facts); i++)
             copy_event_field(object, facts[i], event, facts[i]);
-        json_put(index, key, json_incref(object));
-        json_push(objects, object);
+        json_put(objects, key, object);
     }
     const struct object_field *field = find_object_field(n->pszKind);
     if (field && field->key) {
@@ -77,13 +111,11 @@ static DWORD add_listed_event(json_t *objects, json_t *index, const CLUSPORT_NOT
         copy_event_field(object, field->key, event, "new");
         copy_event_field(object, digits, event, "new_digits");
     }
-    return ERROR_SUCCESS;
 }
 
-/* Fills the list with the snapshot of a new port. Returns a Win32 code. */
-static DWORD read_listed_objects(HCHANGE port, json_t *list)
+/* Fills `head` and `objects` with the snapshot of a new port. Returns a Win32 code. */
+static DWORD read_listed_objects(HCHANGE port, json_t *head, json_t *objects)
 {
-    json_auto_t *index = or_exit(json_object()), *objects = or_exit(json_array());
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
     ULONGLONG revision = UINT64_MAX;
     for (bool is_complete = false; !is_complete;) {
@@ -98,12 +130,12 @@ static DWORD read_listed_objects(HCHANGE port, json_t *list)
             return error;
         if (n->fInitial) {
             revision = n->ullRevision;
-            error = add_listed_event(objects, index, n);
+            add_listed_event(objects, n);
         } else if (n->ullRevision) { /* an empty list holds until the first change */
             revision = MIN(revision, n->ullRevision - 1);
         } else if (strcmp(n->pszKind, "port.stale") == 0) {
-            json_put(list, "stale", json_true());
-            json_put(list, "stale_reason", json_wide(n->NewValue.pData));
+            json_put(head, "stale", json_true());
+            json_put(head, "stale_reason", json_wide(n->NewValue.pData));
         } else { /* "port.lost" */
             error = ERROR_CAN_NOT_COMPLETE;
         }
@@ -112,12 +144,40 @@ static DWORD read_listed_objects(HCHANGE port, json_t *list)
             return error;
     }
     revision = MIN(revision, position.ullRevision);
-    json_put(list, "revision", json_integer((json_int_t)revision));
-    json_put(list, "since",
+    json_put(head, "revision", json_integer((json_int_t)revision));
+    json_put(head, "since",
              json_take_text(
                  formatted_text("%llu@%s", (unsigned long long)revision, position.szHistory)));
-    json_put(list, "objects", json_incref(objects));
     return ERROR_SUCCESS;
+}
+
+/* Returns the malloc'ed document. */
+static char *format_object_list(json_t *head, json_t *objects)
+{
+    _cleanup_(buffer_fini) struct buffer json = {};
+    const char *id, *key;
+    json_t *object, *value;
+    json_begin(&json, '{');
+    json_object_foreach (head, key, value) {
+        json_key(&json, key);
+        json_put_value(&json, value);
+    }
+    json_key(&json, "objects");
+    json_begin(&json, '[');
+    json_object_foreach (objects, id, object) {
+        json_begin(&json, '{');
+        json_object_foreach (object, key, value) {
+            json_key(&json, key);
+            json_put_raw(&json, json_string_value(value), json_string_length(value));
+        }
+        json_end(&json, '}');
+    }
+    json_end(&json, ']');
+    json_end(&json, '}');
+    struct buffer text = {};
+    json_append_printable(&text, json.data, json.size, true);
+    buffer_append(&text, "\n", sizeof("\n"));
+    return or_exit(buffer_failed(&json) || buffer_failed(&text) ? NULL : text.data);
 }
 
 /* Returns NULL, or a malloc'ed message for the client. */
@@ -151,15 +211,17 @@ enum MHD_Result send_api_objects(struct MHD_Connection *connection)
         .cbSize = sizeof(filter), .pszKinds = kinds, .pSelection = selection_from_options(&words)};
     const CLUSPORT_OPTIONS options = {
         .cbSize = sizeof(options), .fSnapshot = TRUE, .dwFormat = CLUSPORT_FORMAT_JSON};
-    json_auto_t *list = or_exit(json_pack("{s:i, s:b}", "version", 1, "stale", false));
+    json_auto_t *objects = or_exit(json_object());
+    json_auto_t *head = or_exit(json_pack("{s:i, s:b}", "version", 1, "stale", false));
     HCHANGE port = NULL;
     HCLUSTER cluster = OpenCluster(NULL);
     DWORD error =
         cluster ? ClusportCreatePort(cluster, &filter, 1, &options, &port) : GetLastError();
     if (error == ERROR_SUCCESS)
-        error = read_listed_objects(port, list);
+        error = read_listed_objects(port, head, objects);
     const enum MHD_Result result =
-        error == ERROR_SUCCESS ? send_http_json(connection, MHD_HTTP_OK, json_incref(list))
+        error == ERROR_SUCCESS ? send_http_text(connection, MHD_HTTP_OK, "application/json",
+                                                format_object_list(head, objects))
         : error == ERROR_INVALID_PARAMETER ? query_refuse(connection, error_text(error))
                                            : send_http_unavailable(connection, error);
     if (port)

@@ -156,6 +156,16 @@ class OneMachine(CliTest):
         for query in "object=thing", "object=registry", "object=quorum", "filter=node.*", "group=%ff", "group=" + "*" * 17000:
             self.api.ask("objects?" + query, 400)
 
+    def test_a_list_keeps_texts_that_look_like_json(self):
+        name, text = 'a","id":"b}', '\\"},]{[":\x1b\u202eü\n\\'
+        self.done("group", "create", name)
+        self.done("group", "set", name, f"Description={text}")
+        self.done("group", "set", "--unchecked", name, f'new":{{={text}')
+        group, = self.api.ask("objects?group=a*")["objects"]
+        self.assertEqual((group["name"], group["state"]), (name, "Offline"))
+        self.assertEqual((group["common"]["Description"], group["properties"]['new":{']),
+                         (text, text))
+
     def test_a_selection_is_entered_and_left(self):
         self.do("group create a", "group create b", f"resource create r --group a {DUMMY}")
         self.assertNotIn("warning", self.api.past(self.api.stream("filter=resource.state&group=a"))[0][2])
