@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import difflib
+import functools
 import json
 import re
 import warnings
@@ -20,13 +21,18 @@ ACCOUNT = re.compile(r"(run.?as.?)?(use?r.?(name|id)?|uid)|run.?as|(user.?)?acco
 APPLICATION_AGENT = "ocf:clusport:generic-application"
 
 
-def _describe(cluster: int, type: str) -> dict[str, Any]:
+@functools.lru_cache(maxsize=8)  # parsing costs more than the question, and few types exist
+def _parse(definition: bytes) -> Mapping[str, Any]:
+    return dict(json.loads(definition))
+
+
+def _describe(cluster: int, type: str) -> Mapping[str, Any]:
     """Returns the type's definition, or {} after an error, which the change itself will report."""
     size, code = _api.DWORD(8192), _api.ERROR_MORE_DATA
     while code == _api.ERROR_MORE_DATA:
         answer = create_string_buffer(size.value)
         code = lib.ClusportDescribeType(cluster, type, answer, byref(size))
-    return {} if code else dict(json.loads(answer.value))
+    return {} if code else _parse(answer.value)
 
 
 def _is_meant_for_account(name: str) -> bool:

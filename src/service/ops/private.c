@@ -400,12 +400,14 @@ static int blank_definition(json_t *definition)
 /* Adds the agent's parameters to a definition, which it takes. *ret is the malloc'ed JSON. */
 static uint32_t dump_definition(const struct agent_options *agents, json_t *definition, char **ret)
 {
-    char *text = definition && agent_add_parameters(agents, definition) == 0
-                     ? json_dumps(definition, JSON_COMPACT)
-                     : NULL;
+    _cleanup_(buffer_fini) struct buffer text = {};
+    text.failed = !definition || agent_add_parameters(agents, definition) < 0;
+    if (!text.failed)
+        json_put_value(&text, definition);
     json_decref(definition);
-    *ret = text;
-    return text ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+    buffer_append(&text, "", 1);
+    *ret = buffer_failed(&text) ? NULL : (char *)buffer_take(&text, NULL);
+    return *ret ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
 }
 
 static uint32_t describe_installed(const struct options *o, const char *name, char **ret)
@@ -473,7 +475,9 @@ PRIVATE_OPERATION(DescribeType)
     const struct resource_type *type = model_resource_type(request_model(r), a->type_name);
     const struct agent_options agents = {.ocf_path = r->service->options->ocf_path};
     _cleanup_free_ char *text = NULL;
-    json_t *definition = type ? json_loads(type->definition, 0, NULL) : NULL;
+    json_t *definition = NULL;
+    if (type)
+        json_text_parse(type->definition, strlen(type->definition), NULL, &definition);
     if (definition && !may_see_secrets(r) && blank_definition(definition) < 0) {
         json_decref(definition);
         return ERR_NOT_ENOUGH_MEMORY;
