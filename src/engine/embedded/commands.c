@@ -131,13 +131,12 @@ static uint32_t handle_reconfigure(struct failover *f, const struct model_comman
     const uint32_t code = reconfiguration_check(f->model, in);
     if (code)
         return code;
-    COMMAND_PARTS_FOREACH(part, in)
-    model_apply(f->model, part);
-    COMMAND_PARTS_FOREACH(part, in)
-    if (resource_needs_restart(model_resource(f->model, part->object_id)))
-        handle_restart_resource(f, part);
-    COMMAND_PARTS_FOREACH(part, in)
-    {
+    COMMAND_PARTS_FOREACH (part, in)
+        model_apply(f->model, part);
+    COMMAND_PARTS_FOREACH (part, in)
+        if (resource_needs_restart(model_resource(f->model, part->object_id)))
+            handle_restart_resource(f, part);
+    COMMAND_PARTS_FOREACH (part, in) {
         const struct resource *r = model_resource(f->model, part->object_id);
         if (reconfiguration_retries(r))
             managed_retry(f, managed_of(f, r));
