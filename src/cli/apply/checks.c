@@ -63,6 +63,17 @@ static int check_planned_change(struct plan *p, const struct cli_object *o, CLUS
     return judge_planned_request(p, preview, error, USE_ALL, what);
 }
 
+/* Returns whether a resource was starting or stopping when the plan was made, or is now. */
+static bool is_group_in_motion(const struct plan *p, const struct plan_object *g)
+{
+    PLAN_FOREACH(r, g->members)
+    if (r->is_up && !r->is_online)
+        return true;
+    json_auto_t *state =
+        read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, g->name, ClusportPartState);
+    return state && strcmp(json_string_value(state), "Pending") == 0;
+}
+
 static int check_planned_state(struct plan *p, const struct plan_object *planned,
                                const struct cli_object *o, CLUSPORT_REQUEST request)
 {
@@ -74,8 +85,8 @@ static int check_planned_state(struct plan *p, const struct plan_object *planned
     if (!preview && is_leftover_gone(planned, error))
         return 0;
     /* The request waits for an earlier one, and its preview does not. */
-    return !preview && error == ERROR_INVALID_STATE && !cli_object_is(o, "Online") &&
-                   !cli_object_is(o, "Offline")
+    return !preview && error == ERROR_INVALID_STATE &&
+                   is_group_in_motion(p, planned->group ? planned->group : planned)
                ? 0
                : judge_planned_request(p, preview, error, USE_FOR_STATE, what);
 }

@@ -6,7 +6,7 @@ import os
 
 from applying import GROUP, ONLINE, Applying, Commits, depend
 from commands import DUMMY, CliTest, run_shell
-from files import write
+from files import write, write_script
 from harness import LIMIT, main
 
 SECRET = "hunter2"
@@ -167,6 +167,23 @@ class Files(Machine):
         self.assertIn("node resume", self.apply(1, [GROUP, self.app("db"), ONLINE]))
         self.assertEqual(self.revision(), before)
         self.apply(0, [GROUP, self.app("db")])
+
+    def test_a_start_waits_for_the_restart_that_a_killed_run_has_left(self):
+        gate = f"{self.folder}/gate"
+        slow = write_script(f"{self.folder}/slow", f"trap 'until [ -e {gate} ]; do sleep 0.05; done; exit' TERM\n"
+                                                   "while :; do sleep 0.05; done")
+        lines = [GROUP, self.app("db").replace(self.program, slow), self.app("cache"), depend("cache", "db")]
+        self.apply(0, [*lines, "clusport resource offline cache", ONLINE])
+        self.addCleanup(write, gate, "")
+        self.done("resource", "set", "db", "Environment=A=1")
+        write(f"{self.folder}/site", "\n".join([*lines, "# end"]))
+        first = self.spawn("apply", f"{self.folder}/site")
+        self.await_state("offlinepending", "db")
+        first.kill()
+        second = self.spawn("apply", f"{self.folder}/site")
+        self.assertNotEqual(second.stdout.readline(), "")  # the plan
+        write(gate, "")
+        self.assertEqual((second.wait(LIMIT), self.field("resource", "cache", "state")), (0, "Online"))
 
     def test_a_stored_property_gets_its_restart(self):
         self.apply(0, [GROUP, self.app("db"), ONLINE])
