@@ -12,7 +12,7 @@ import tempfile
 import time
 
 MAX_RATIO, MAX_MB = 2, 20
-REPORT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../examples/report/report.tar.bz2")
+REPORT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../tests/system/cli/report.tar.bz2")
 FAILED = 1_798_542_014  # the first incident of that report
 SECONDS, BURST = 7 * 86400, 20
 SUFFIXES = {"gzip": "gz", "xz": "xz"}

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""`--from`, on the report in examples/report and on files that are made from it. Only the class Scheduler needs crm_simulate."""
+"""`--from`, on report.tar.bz2 and on files that are made from it. That is an earlier recording of
+examples/report/record, without logs. Only the class Scheduler needs crm_simulate."""
 
 import bz2
 import fcntl
@@ -22,7 +23,7 @@ from files import code_blocks, read, shell, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT, SOURCE, main, need, until
 from namespaces import why_no_namespaces
 
-REPORT = f"{SOURCE}/examples/report/report.tar.bz2"
+REPORT = f"{SOURCE}/tests/system/cli/report.tar.bz2"
 COMMANDS = ("history", "why", "check", "status")
 NOBODY = 65534
 os.environ["TZ"] = "UTC"
@@ -419,10 +420,11 @@ class Scheduler(FromTest):
     def test_the_readme_and_the_demo(self):
         """The year is shown unless it is this one."""
         def lines(text):
-            return [re.sub(r" +", " ", re.sub(r"(Dec |2026-12-)29", "DAY", line)) for line in text.splitlines()]
+            return [re.sub(r" +", " ", re.sub(r"(Jan |2027-01-)08", "DAY", line)) for line in text.splitlines()]
         said = lines(shell(f"{SOURCE}/tools/demo-report {BUILD}", 3 * LIMIT))
         quoted = next(block for block in code_blocks("README.md", "console") if "--from" in block)
         command, *output = lines(quoted)
+        self.assertRegex("\n".join(said), r"pacemaker.log:\d+\n.* kill: No such process")
         self.assertEqual([line for line in output if line not in said], [])
         printed = shell(f"cd {SOURCE}; {BUILD}/src/cli/{command.removeprefix('$ ')}")
         self.assertEqual(lines(printed)[:len(output)], output)

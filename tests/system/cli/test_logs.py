@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""`why --logs`, on the report in examples/report with added logs. On 2026-12-29, in UTC, the monitor of `server` fails on node1 at
+"""`why --logs`, on report.tar.bz2 with added logs. On 2026-12-29, in UTC, the monitor of `server` fails on node1 at
 11:00:14 (incident 1), and node1 is lost at 11:00:33 (incident 2)."""
 
 import bz2
