@@ -42,8 +42,9 @@ class ForReal(unittest.TestCase):
         self.assertNotIn("Another installation", said)
 
     def test_it(self):
-        section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("## A web server")[1].split("## ")[0]
-        setup, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
+        page = read(f"{SOURCE}/docs/FIRST-STEPS.md")
+        section = page.split("## A web server")[1].split("## A container")[0]
+        setup, apply, certbot, hook = re.findall(r"```sh\n(.*?)```", section, re.S)
         machine.keep_changes(BUILD)  # it may have another prefix
         self.install_after_a_deleted_prefix()
         for unit in "clusportd.service", "clusportd.socket", "clusport-hook@.service", "nginx.service":
@@ -55,10 +56,16 @@ class ForReal(unittest.TestCase):
 
         m = machine.Machine()
         m.boot()
-        shell(setup.replace("LABEL=web", f"LABEL={label}"))
-        shell("mountpoint /srv/web; echo hello >/srv/web/index.html")
+        said = shell("export no_proxy='*'\n" + setup.replace("LABEL=web", f"LABEL={label}"))
+        self.assertRegex(said, "(?m)^hello$")
+        shell("mountpoint /srv/web")
         get = "exec 3<>/dev/tcp/192.0.2.80/80; printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3"
-        self.assertIn("200 OK", shell(get))
+        self.assertIn("nothing differs", shell(f"cd /run\n{apply}"))
+
+        before, after = re.findall(r"-hook '(.*?)'", certbot)
+        self.assertNotIn(":80 ", shell(f"{before}; ss -Hltn"))
+        shell(after)
+        self.assertIn("hello", shell(get))
 
         shell(f"rm -f {FAILURES}")  # of somebody who followed the document
         shell(hook)
@@ -67,7 +74,7 @@ class ForReal(unittest.TestCase):
         until(lambda: os.path.exists(FAILURES) and read(FAILURES), lambda: shell("clusport status"))
         self.assertRegex(read(FAILURES), r"Z server failed: its check has failed: nginx.service is failed")
         shell("clusport wait --for state=online resource server --timeout 30s")
-        self.assertIn("200 OK", shell(get))
+        self.assertIn("hello", shell(get))
         m.shut_down()
         self.assertNotIn("/srv/web", shell("cat /proc/mounts"))
 
