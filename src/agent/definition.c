@@ -218,18 +218,29 @@ static int mark_secret_parameters(struct parameters *p, const json_t *root)
     return 0;
 }
 
+int definition_add_parameters(const json_t *definition, const struct property_table *properties,
+                              struct parameters *to)
+{
+    const json_t *declared = json_object_get(definition, "properties");
+    /* Fixed parameters come first, because later ones do not replace them. */
+    const int r = add_fixed_parameters(to, json_object_get(definition, "parameters"));
+    if (r < 0)
+        return r;
+    return declared ? add_declared_parameters(to, declared, properties)
+                    : add_properties_as_parameters(to, properties);
+}
+
 static int definition_parse(struct definition *d, const char *json,
                             const struct property_table *properties)
 {
     json_auto_t *root = NULL;
     const char *agent;
-    const json_t *declared, *level;
+    const json_t *level;
     int r = json ? json_text_parse(json, strlen(json), NULL, &root) : -EINVAL;
 
     if (r == -ENOMEM)
         return r;
     agent = json_string_value(json_object_get(root, "agent"));
-    declared = json_object_get(root, "properties");
     level = json_object_get(root, "check_level");
     if (!agent || (level && (!json_is_integer(level) || json_integer_value(level) < 0 ||
                              json_integer_value(level) > MAX_CHECK_LEVEL)))
@@ -238,12 +249,7 @@ static int definition_parse(struct definition *d, const char *json,
     d->agent = strdup(agent);
     if (!d->agent)
         return -ENOMEM;
-    /* Fixed parameters come first, because later ones do not replace them. */
-    r = add_fixed_parameters(&d->parameters, json_object_get(root, "parameters"));
-    if (r < 0)
-        return r;
-    r = declared ? add_declared_parameters(&d->parameters, declared, properties)
-                 : add_properties_as_parameters(&d->parameters, properties);
+    r = definition_add_parameters(root, properties, &d->parameters);
     return r < 0 ? r : mark_secret_parameters(&d->parameters, root);
 }
 

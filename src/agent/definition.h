@@ -58,6 +58,9 @@ void definition_fini(struct definition *d);
  * definition, or -ENOMEM. */
 int definition_resolve(const char *json, const struct property_table *properties,
                        struct definition *ret);
+/* Resolves only the parameters, and marks none as secret. Returns 0 or -ENOMEM. */
+int definition_add_parameters(const json_t *definition, const struct property_table *properties,
+                              struct parameters *to);
 
 /* Returns the entry of "properties" that has this value in `field`, ignoring case, or NULL. */
 const json_t *definition_find_property(const json_t *definition, const char *field,

@@ -13,19 +13,26 @@
 
 /* ---- what the model says ---- */
 
+int disk_read_properties(const struct model *m, const struct resource *r,
+                         const struct property_table *changes, struct property_table *ret)
+{
+    int e = model_properties(m, &r->o, PROPERTIES_PRIVATE, ret);
+    for (size_t i = 0; changes && i < changes->count && e == 0; i++) {
+        const struct property *p = &changes->items[i];
+        property_remove(ret, p->name);
+        if (property_asks_for_default(p))
+            p = property_find(&r->resource_type->schema, p->name);
+        if (p)
+            e = property_set(ret, p);
+    }
+    return e;
+}
+
 int disk_read_parameters(const struct model *m, const struct resource *r,
                          const struct property_table *changes, struct definition *ret)
 {
     _cleanup_(property_table_fini) struct property_table properties = {0};
-    int e = model_properties(m, &r->o, PROPERTIES_PRIVATE, &properties);
-    for (size_t i = 0; changes && i < changes->count && e == 0; i++) {
-        const struct property *p = &changes->items[i];
-        property_remove(&properties, p->name);
-        if (property_asks_for_default(p))
-            p = property_find(&r->resource_type->schema, p->name);
-        if (p)
-            e = property_set(&properties, p);
-    }
+    int e = disk_read_properties(m, r, changes, &properties);
     if (e == 0)
         e = definition_resolve(r->resource_type->definition, &properties, ret);
     return e == -ENOMEM ? e : 0;

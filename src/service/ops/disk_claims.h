@@ -38,6 +38,10 @@ struct disk_claims {
 #define DISK_CLAIM_FOREACH(c, all)                                                                 \
     for (struct disk_claim *c = (all)->items; c && c < (all)->items + (all)->count; c++)
 
+/* Reads a resource's private properties, after the changes unless they are NULL. Returns 0 or
+ * -errno. */
+int disk_read_properties(const struct model *m, const struct resource *r,
+                         const struct property_table *changes, struct property_table *ret);
 /* Resolves the agent's parameters of a resource, after the changes unless they are NULL. This and
  * the next two functions return 0 or -ENOMEM. */
 int disk_read_parameters(const struct model *m, const struct resource *r,

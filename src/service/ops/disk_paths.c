@@ -13,15 +13,31 @@
 #include "service/node/disk.h"
 #include "service/ops/disk_claims.h"
 
-/* Adds the directory of a mount to an object, by the resource's id. */
-static int add_mount_directory(const struct model *m, const struct resource *r, json_t *directories)
+/* Returns the type's definition, or NULL if out of memory. `parsed` keeps it for other disks. */
+static const json_t *parse_type_once(const struct resource_type *type, json_t *parsed)
 {
-    _cleanup_(definition_fini) struct definition d = {0};
+    json_t *definition = json_object_get(parsed, type->o.id);
+    if (!definition &&
+        (json_text_parse(type->definition, strlen(type->definition), NULL, &definition) < 0 ||
+         json_object_set_new(parsed, type->o.id, definition) < 0))
+        return NULL;
+    return definition;
+}
+
+/* Adds the directory of a mount to an object, by the resource's id. */
+static int add_mount_directory(const struct model *m, const struct resource *r, json_t *parsed,
+                               json_t *directories)
+{
     if (!resource_is_mount(r))
         return 0;
-    if (disk_read_parameters(m, r, r->may_run ? &r->started_with : NULL, &d) < 0)
+    _cleanup_(property_table_fini) struct property_table properties = {};
+    _cleanup_(parameters_fini) struct parameters parameters = {};
+    const json_t *definition = parse_type_once(r->resource_type, parsed);
+    if (!definition ||
+        disk_read_properties(m, r, r->may_run ? &r->started_with : NULL, &properties) < 0 ||
+        definition_add_parameters(definition, &properties, &parameters) < 0)
         return -ENOMEM;
-    const char *directory = parameters_find(&d.parameters, "directory");
+    const char *directory = parameters_find(&parameters, "directory");
     if (!directory || !directory[strspn(directory, "/")])
         return 0;
     return json_object_set_new(directories, r->o.id, json_string(directory)) < 0 ? -ENOMEM : 0;
@@ -30,9 +46,10 @@ static int add_mount_directory(const struct model *m, const struct resource *r, 
 static int list_mount_directories(const struct model *m, json_t *directories)
 {
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    json_auto_t *parsed = json_object();
     int r = 0;
     for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
-        r = add_mount_directory(m, e->value, directories);
+        r = add_mount_directory(m, e->value, parsed, directories);
     return r;
 }
 
@@ -379,7 +396,7 @@ static int add_disk_losses(const struct model *m, const struct resource *disk,
 int disk_paths_complete_preview(const struct model *m, const char *preview, struct buffer *out)
 {
     _cleanup_(list_fini) struct pointer_list stopped = {0};
-    json_auto_t *parsed = NULL, *directories = json_object();
+    json_auto_t *parsed = NULL, *types = json_object(), *directories = json_object();
     const char *id;
     const json_t *directory;
     if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
@@ -388,7 +405,7 @@ int disk_paths_complete_preview(const struct model *m, const char *preview, stru
     for (size_t i = 0; i < json_array_size(actions); i++) {
         const struct resource *r = resource_stopped_by(m, json_array_get(actions, i));
         if (r && (list_append_once(&stopped, (void *)r) < 0 ||
-                  add_mount_directory(m, r, directories) < 0))
+                  add_mount_directory(m, r, types, directories) < 0))
             return -ENOMEM;
     }
     if (json_object_size(directories) == 0)
