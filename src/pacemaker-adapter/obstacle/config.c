@@ -31,6 +31,12 @@ bool obstacle_is_fence_device(const struct cib_resource *r)
     return g_str_has_prefix(r->type, "stonith:");
 }
 
+bool obstacle_needs_member(const struct cib_resource *r)
+{
+    return r->part == CIB_PART_CONNECTION || obstacle_is_fence_device(r) ||
+           (r->xml && cib_plain_meta(r->xml, "remote-node"));
+}
+
 const xmlNode *obstacle_outermost(const xmlNode *element)
 {
     for (; element && element->parent && element->parent->type == XML_ELEMENT_NODE;

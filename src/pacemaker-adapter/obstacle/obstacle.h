@@ -123,6 +123,9 @@ void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
                         const struct cib_resource *r, json_t *pulls);
 
 bool obstacle_is_fence_device(const struct cib_resource *r);
+/* Returns whether Pacemaker keeps the resource off remote and guest nodes: a connection to such a
+ * node, a fence device, or the machine of a guest. */
+bool obstacle_needs_member(const struct cib_resource *r);
 /* Returns an option of the cluster, or NULL. */
 const char *obstacle_cluster_option(const struct cluster_state *s, const char *name);
 

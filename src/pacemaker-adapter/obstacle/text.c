@@ -98,8 +98,7 @@ static bool is_candidate_node(const struct obstacle_search *s, const struct cib_
 {
     if (s->node)
         return n == s->node;
-    return n->kind == CIB_NODE_MEMBER || (!n->internal && !obstacle_is_fence_device(s->r) &&
-                                          !obstacle_meta(s, s->r->xml, "remote-node"));
+    return n->kind == CIB_NODE_MEMBER || (!n->internal && !obstacle_needs_member(s->r));
 }
 
 /* Lists the obstacles on all nodes, or only on that of the search. Returns NULL if one node has
