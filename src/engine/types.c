@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <jansson.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 #include "agent/agent.h"
@@ -32,12 +33,21 @@ struct type_reporting {
     struct map *seen; /* names of the types read so far */
 };
 
-static int is_type_file(const struct dirent *e)
+static int is_visible_file(const struct dirent *e)
 {
-    size_t length = strlen(e->d_name);
+    return e->d_name[0] != '.' && e->d_type != DT_DIR;
+}
 
-    return e->d_name[0] != '.' && length > strlen(SUFFIX) &&
-           strcmp(e->d_name + length - strlen(SUFFIX), SUFFIX) == 0;
+static const char *find_file_suffix(const struct dirent *e)
+{
+    return strrchr(e->d_name, '.') ?: "";
+}
+
+/* The first file of a type wins, and a stray copy "web.JSON" must not replace "web.json". */
+static int compare_type_files(const struct dirent **a, const struct dirent **b)
+{
+    return (strcmp(find_file_suffix(*a), SUFFIX) != 0) - (strcmp(find_file_suffix(*b), SUFFIX) != 0)
+               ?: alphasort(a, b);
 }
 
 /* Returns whether the name has the form of an agent's. The agent itself may be installed later. */
@@ -191,7 +201,7 @@ static int report_type_file(const struct type_reporting *r, const char *path)
 static int report_type_folder(const struct type_reporting *r, const char *folder)
 {
     struct dirent **entries = NULL;
-    int count = scandir(folder, &entries, is_type_file, alphasort), error = 0;
+    int count = scandir(folder, &entries, is_visible_file, compare_type_files), error = 0;
 
     if (count < 0 && errno == ENOMEM)
         return -ENOMEM;
@@ -204,7 +214,10 @@ static int report_type_folder(const struct type_reporting *r, const char *folder
         _cleanup_free_ char *path =
             error == 0 ? text_format("%s/%s", folder, entries[i]->d_name) : NULL;
 
-        if (error == 0)
+        if (path && strcasecmp(find_file_suffix(entries[i]), SUFFIX) != 0)
+            log_info("type_file_skipped path=%s reason=\"the name does not end in " SUFFIX "\"",
+                     log_quote(path));
+        else if (error == 0)
             error = path ? report_type_file(r, path) : -ENOMEM;
         free(entries[i]);
     }

@@ -33,7 +33,7 @@ static void add_marks_of_type(struct secrets *s, const json_t *definition)
 static void add_marks_of_installed_types(struct secrets *s)
 {
     glob_t files;
-    if (glob(DEFAULT_TYPES_PATH "/*.json", 0, NULL, &files) != 0)
+    if (glob(DEFAULT_TYPES_PATH "/*.[jJ][sS][oO][nN]", 0, NULL, &files) != 0)
         return;
     for (size_t i = 0; i < files.gl_pathc; i++) {
         json_auto_t *definition = NULL;

@@ -54,6 +54,18 @@ class TypeFiles(CliTest):
             self.assertEqual(definition["properties"][0]["format"], "sz")
             self.assertTrue(any('write "sz"' in mistake for mistake in definition["mistakes"]), definition)
 
+    def test_the_names_of_files(self):
+        """The suffix may have any case. The log names each other file, because it may be meant as a type."""
+        for file, name, timeout in (("web.JSON", "Web", 1000), ("db.Json", "Db", 1000), ("both.JSON", "Both", 2000),
+                                    ("both.json", "Both", 1000), ("mail.json.txt", "Mail", 1000), ("news", "News", 1000)):
+            self.write(file, json.dumps({"name": name, "agent": "ocf:heartbeat:Dummy", "pending_timeout_ms": timeout}))
+        self.start()
+        for name in "Web", "Db", "Both":
+            self.assertEqual(self.json("type", "show", name)["pending_timeout_ms"], 1000)
+        for file, name in ("mail.json.txt", "Mail"), ("news", "News"):
+            self.assertIn("the log says", self.service.run("type", "show", name).stderr)
+            self.assertRegex(self.service.read_log(), f"{file}.? reason=.the name does not end in .json")
+
     def test_a_fixed_parameter_overrides_no_value_in_silence(self):
         def define(**fields):
             self.write("share.json", json.dumps({"name": "Share", "agent": "ocf:heartbeat:Dummy", **fields, "properties": [
