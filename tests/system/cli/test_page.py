@@ -93,6 +93,36 @@ class Page(unittest.TestCase):
     def tearDown(self):
         self.assertTrue(self.browser.run("window.isSamePage"), "the page was loaded again")
 
+    def watch(self, expression):
+        """Collects in the page's `seen` each value that the expression takes from now on."""
+        self.browser.run(f"""window.seen = [];
+            new MutationObserver(() => (value => value !== seen.at(-1) && seen.push(value))({expression}))
+                .observe(document, {{subtree: true, childList: true, characterData: true}})""")
+
+    def test_the_advice_is_steady_while_starts_fail(self):
+        starts = f"{self.service.folder}/starts"
+        os.mkfifo(starts)  # each start lasts until the test lets it fail
+        done("group", "create", "web")
+        done("resource", "create", "server", "--group", "web", "--type", "Generic Script", "ScriptFilepath=" +
+             write_script(f"{self.service.folder}/agent", f"[ $1 != Online ] || {{ cat {starts}; false; }}"))
+        self.browser.wait_for_text("group-list", "server")
+        advice = "$('problem-list').innerText.match(/What to do.*/)?.[0] ?? ''"
+        run("group", "online", "web")
+        for count in range(1, 6):
+            with open(starts, "w", encoding="ascii"):
+                pass
+            until(lambda: (json.loads(run("why", "--format", "json").stdout or "{}").get("incident") or {}).get("count") == count)
+            if count == 2:
+                self.browser.wait_for(advice)
+                self.watch(advice)
+        self.browser.wait_for_text("problem-list", "after 4 restarts")
+        self.browser.wait_for_text("group-list", "OnlinePending")
+        self.assertEqual(self.browser.run("seen"), [
+            "What to do: It keeps failing. Fix the cause, or end the attempts with 'clusport group offline web'."])
+        run("group", "offline", "web")
+        with contextlib.suppress(OSError):
+            os.close(os.open(starts, os.O_WRONLY | os.O_NONBLOCK))
+
     def test_changes_appear(self):
         done("group", "create", "web")
         done("resource", "create", "server", "--group", "web", "--type", "Generic Script",
@@ -226,8 +256,9 @@ class Page(unittest.TestCase):
 
     def test_it_goes_on_after_an_interruption(self):
         self.service.end(signal.SIGTERM)
-        self.browser.wait_for_text("connection", "The cluster service does not answer")
+        self.browser.wait_for_text("connection", "The cluster service does not answer. Is clusportd running? ")
         self.browser.wait_for_text("node-list", "Up?")
+        self.assertNotIn("1722", self.browser.run("document.body.innerText"))
         self.service.start()
         self.browser.wait_for("document.getElementById('connection').innerText === ''")
         end(self.gateway)
@@ -244,6 +275,7 @@ class Page(unittest.TestCase):
         self.browser.wait_for_text("problem-list", "next start at")
         self.browser.wait_for("(a => a && !a.click())(document.querySelector('#problem-list a'))")  # each restart moves it
         self.browser.wait_for_text("incident-body", "so far")
+        self.watch("$('connection').innerText")
         self.service.process.send_signal(signal.SIGSTOP)
         try:
             self.browser.wait_for_text("incident-doubt", "The cluster service does not answer")
@@ -251,6 +283,7 @@ class Page(unittest.TestCase):
         finally:
             self.service.process.send_signal(signal.SIGCONT)
         self.browser.wait_for("$('incident-doubt').textContent === ''")
+        self.assertNotIn("(", "".join(self.browser.run("seen")))
         end(self.gateway)
         self.browser.wait_for_text("incident-doubt", "No connection to clusport serve")
 
@@ -404,6 +437,82 @@ class Cluster(ClusterInBrowser):
         self.browser.run("location.hash = 'search=node2'; followAddress()")
         self.assertIn("node is down", self.browser.text("incident-list"))
 
+    def search(self, text):
+        """Returns the names in the lists of nodes, groups and incidents."""
+        self.browser.run(f"location.hash = new URLSearchParams({{search: {json.dumps(text)}}}); followAddress()")
+        return self.browser.run("""["node-list", "group-list", "incident-list"]
+            .map(id => [...$(id).querySelectorAll("b")].map(e => e.innerText).sort())""")
+
+    def open_shops(self, count, width=1200):
+        """Shows groups on node1 that have had one incident each. Returns their names."""
+        names = [f"Shop {n}" for n in range(1, count + 1)]
+        self.start(groups=[group(name) for name in names], resources=[resource(f"{name}-r", name) for name in names])
+        for state in "Failed", "Online":
+            self.report_groups(names, state, "1")
+        self.wait_for_incident(count)
+        self.open(width=width)
+        self.browser.wait_for_text("incident-totals", f"{count} incidents")
+        return names
+
+    def test_groups_and_incidents_share_one_search(self):
+        self.open_shops(50)
+        self.report(nodes=[{**NODES[2], "name": "node10"}], groups=[group("dummy", owner="3"), group("mail", owner="2")],
+                    resources=[resource("d", "dummy", node="3"), resource("shop", "mail", node="2")])
+        self.browser.wait_for("lastStatus.groups.length === 52")
+        for text, nodes, groups, incidents in (
+                ("Shop 1", [], ["Shop 1"], ["Shop 1"]), (" shop  1 ", [], ["Shop 1"], ["Shop 1"]),
+                ("Shop 2-r", [], ["Shop 2"], ["Shop 2"]), ("hop 49", [], ["Shop 49"], ["Shop 49"]),
+                ("dummy", [], ["dummy"], []),  # each resource has that word in its type
+                ("shop", [], ["mail"], []), ("node10", ["node10"], ["dummy"], []), ("nothing", [], [], [])):
+            self.assertEqual(self.search(text), [nodes, groups, incidents], text)
+        self.assertEqual(self.search("node1")[0], ["node1"])
+        self.assertIn("50 incidents", self.browser.text("incident-totals"))
+
+        self.report(groups=[{**group("Shop 7"), "name": "Bakery"}])
+        self.browser.wait_for("lastStatus.groups.some(g => g.name === 'Bakery')")
+        for text in "bake", "Bakery", "Shop 7", "Shop 7-r", "7-r":
+            self.assertEqual([name in names for name, names in zip(("Bakery", "Shop 7"), self.search(text)[1:])], [True, True], text)
+        self.assertEqual(self.search("bake"), [[], ["Bakery"], ["Shop 7"]])
+        self.assertIn("Shop 7 now Bakery", self.browser.text("incident-list"))
+
+    def test_show_more_focuses_the_first_new_row(self):
+        self.open_shops(80, width=360)
+        self.report(resources=[resource(f"part{n}", "Shop 80") for n in range(70)])
+        self.browser.wait_for("lastStatus.resources.length === 150")
+        for search, selector, index in (("", "#incident-list", 15), ("", "#incident-list", 65), ("", "#group-list", 20),
+                                        ("Shop 80", "#group-list .chips", 8)):
+            self.search(search)
+            self.browser.run(f"document.querySelector('{selector} > .more button').focus()")
+            self.browser.press("Enter", 13)
+            for minutes in 0, 10:  # the focus survives a new bar
+                self.browser.run(f"now = () => Date.now() + {minutes * MINUTE_MS}; showAll()")
+                self.assertTrue(self.browser.run(f"""(row => row.contains(document.activeElement) &&
+                    row.getBoundingClientRect().top > -1 && row.getBoundingClientRect().top < innerHeight)
+                    (document.querySelector('{selector}').children[{index}])"""), (selector, index, minutes))
+
+    def test_the_only_node_of_a_group_is_lost_and_returns(self):
+        self.start(groups=[group("web", owner="2")], resources=[resource("web-r", "web", node="2")])
+        self.forecast(groups=[fate("web", "node2", None, summary="web-r can run nowhere else")])
+        self.open()
+        self.browser.wait_for_text("group-list", "at risk")
+        lost = {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "2", "key": "loss"}
+        self.causes = dict.fromkeys(["2", guid("web")], lost)
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        self.report_groups(["web"], "Offline", "2")
+        self.assertNotIn("at risk", self.browser.wait_for_text("group-list", "✕ Offline"))
+        self.forecast(groups=[fate("web", "", None, outcome="down", summary="web-r can run nowhere")])
+        self.browser.wait_for("lastStatus.groups[0].down")
+        self.assertNotIn("at risk", self.browser.run("document.body.innerText"))
+        self.assertEqual(self.search("at risk")[1], [])
+
+        self.browser.run("location.hash = 'outage=1'")
+        self.browser.wait_for_text("incident-body", "ongoing")
+        self.report(nodes=[NODES[1]])
+        self.browser.wait_for_text("incident-title", "node was down")
+        self.report_groups(["web"], "Online", "2")
+        self.browser.wait_for("!$('incident-body').innerText.includes('ongoing')")
+        self.assertRegex(self.browser.text("incident-body"), r"(?s)Affected groups.*web")
+
     def test_a_planned_stop_is_not_red(self):
         self.start(groups=[group("web", owner="2")], resources=[resource("web-r", "web", node="2")])
         self.open()
@@ -507,7 +616,7 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for_text("problem-list", "maintenance off")
         self.report(quorate=False)
         self.browser.wait_for_text("group-list", "Online?")
-        self.browser.wait_for_text("connection", "no-quorum")
+        self.browser.wait_for_text("connection", "This node has no quorum")
         self.browser.wait_for_text("problem-list", "quorum")
         self.assertIn("No quorum", self.red_summary())
         self.browser.run(f"location.hash = 'range=hour'; now = () => Date.now() + {10 * MINUTE_MS}")

@@ -31,7 +31,7 @@ async function blameSilence(signal) {
     const isServerThere = signal.reason?.name === "TimeoutError" &&
         await fetch(apiAddress("openapi.json", {}), {method: "HEAD", cache: "no-store", signal: AbortSignal.timeout(PATIENCE / 2)})
             .then(response => response.ok, () => false);
-    throw new Error(isServerThere ? "The cluster service does not answer." : "No connection to clusport serve.");
+    throw new Error(isServerThere ? NO_ANSWER : "No connection to clusport serve.");
 }
 
 /* What tells the present must not time out in the browser's queue, behind the long reads of tabs that load. */
@@ -44,8 +44,7 @@ async function request(route, parameters, signal, priority) {
     const refusal = await response.json().catch(() => null);
     if (!refusal?.error)
         throw new Error(`No connection to clusport serve (HTTP ${response.status}).`); // a proxy has answered
-    const message = `${refusal.error[0].toUpperCase()}${refusal.error.slice(1)}.`;
-    throw Object.assign(new Error(message), {isGone: response.status === 410, next: refusal.next});
+    throw Object.assign(new Error(sentenceOf(refusal.error)), {isGone: response.status === 410, next: refusal.next});
 }
 
 async function readJson(route, parameters = {}, timeout = MINUTE) {

@@ -7,18 +7,14 @@ const $ = id => document.getElementById(id);
 /* ---- the view: #range=week&search=web&incident=17 ---- */
 
 const RANGES = new Map([["hour", HOUR], ["day", DAY], ["week", 7 * DAY], ["month", 30 * DAY]]);
-const view = {range: "day", isRangeChosen: false, search: "", words: []};
+const view = {range: "day", isRangeChosen: false, search: ""};
 const addressParameters = () => new URLSearchParams(location.hash.slice(1));
-
-/* Removes case and accents, so that "istanbul" finds "İstanbul". */
-const folded = text => text.toUpperCase().normalize("NFKD").replace(/[\u0300-\u036f]/g, "");
 
 function readView() {
     const parameters = addressParameters();
     view.isRangeChosen = RANGES.has(parameters.get("range"));
     view.range = view.isRangeChosen ? parameters.get("range") : "day";
-    view.search = (parameters.get("search") ?? "").trim();
-    view.words = folded(view.search).split(/\s+/).filter(Boolean);
+    view.search = parameters.get("search") ?? "";
 }
 
 /* Returns the address of this view with some changes. It has no incident or outage unless the changes name one. */
@@ -31,12 +27,6 @@ function addressWith(changes) {
             parameters.delete(name);
     }
     return `#${parameters.toString() || "range=auto"}`; // an empty fragment would scroll to the top
-}
-
-/* Returns whether the strings have all words of the search. */
-function isWanted(...strings) {
-    const all = view.words.length ? folded(strings.join("\n")) : "";
-    return view.words.every(word => all.includes(word));
 }
 
 /* ---- elements ---- */
@@ -69,15 +59,21 @@ function withKey(key, e) {
     return e;
 }
 
-const placeOf = (e, list) => ({list, key: e.dataset.key, index: [...list.children].findIndex(child => child.contains(e))});
+const indexIn = (list, e) => [...list.children].findIndex(child => child.contains(e));
+const placeOf = (e, list) => ({list, key: e.dataset.key, index: indexIn(list, e)});
+
+/* Focuses any element, without adding it to the stops of the Tab key. */
+function focusOn(e, options) {
+    if (e.tabIndex < 0)
+        e.tabIndex = -1;
+    e.focus(options);
+}
 
 /* If the element is gone, the focus passes to its row, or else to its list. */
 function restoreFocus({list, key, index}) {
-    const successor = list.querySelector(`[data-key="${CSS.escape(key)}"]`) ??
-        list.children[index]?.querySelector("[data-key]:not([tabindex='-1'])");
-    if (!successor)
-        list.tabIndex = -1;
-    (successor ?? list).focus({preventScroll: true});
+    const row = list.children[index];
+    const successor = list.querySelector(`[data-key="${CSS.escape(key)}"]`) ?? row?.querySelector(":is(a, button):not([tabindex='-1'])");
+    focusOn(successor ?? row ?? list, {preventScroll: true});
 }
 
 function link(changes, look, ...content) {
@@ -142,11 +138,19 @@ function firstOf(list, items, count, convert = item => item) {
 function moreElement({list, hiddenCount}) {
     const text = hiddenCount > MORE ? `Show ${MORE} more of ${hiddenCount.toLocaleString("en")}` : `Show ${hiddenCount} more`;
     const button = withKey(`more ${list}`, element("button", "", text));
-    button.onclick = () => {
-        extraCounts.set(list, (extraCounts.get(list) ?? 0) + MORE);
-        document.dispatchEvent(new Event("redraw"));
-    };
+    button.onclick = () => showMore(list, button);
     return element("li", "more", button);
+}
+
+/* The first new row takes the button's place, and its focus. A list within a row is replaced together with that row. */
+function showMore(name, button) {
+    const list = button.closest("[id]"), path = [];
+    for (let e = button.parentElement; e !== list; e = e.parentElement)
+        path.unshift(indexIn(e.parentElement, e));
+    extraCounts.set(name, (extraCounts.get(name) ?? 0) + MORE);
+    document.dispatchEvent(new Event("redraw"));
+    const row = path.reduce((e, index) => e.children[index] ?? e, list);
+    focusOn(row.querySelector(":scope > a") ?? row);
 }
 
 function groupBy(items, keyOf) {

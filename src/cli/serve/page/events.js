@@ -18,13 +18,14 @@ function eventElement(e, isOneMachine) {
         weak(e.detail || originOf(e.actor, isOneMachine)));
 }
 
-function showEvents({status, record}) {
-    const wanted = $("events").open ? record.events.filter(e => isWanted(e.name, e.kind, e.group, e.detail)).reverse() : [];
+function showEvents({status, record, search}) {
+    const isWanted = e => search.finds([e.name, e.group, ...search.namesOfGroup(e.id)], e.kind, e.detail);
+    const wanted = $("events").open ? record.events.filter(isWanted).reverse() : [];
     draw("event-list", wanted, e => eventElement(e, status.nodes.length === 1));
     setText("no-events",
         record.errors.events ? `✕ The events cannot be read. ${record.errors.events}`
         : !record.hasEvents ? "Reading the events …"
         : wanted.length ? ""
-        : view.words.length ? `None of the latest ${MAX_EVENTS} events matches the search.`
+        : !search.isEmpty ? `None of the latest ${MAX_EVENTS} events matches the search.`
         : "The journal has no event of a node, group or resource.");
 }

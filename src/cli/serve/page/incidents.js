@@ -3,6 +3,7 @@
 /* This file shows the list of incidents, and one incident with its steps. The outage of a node is shown in the same way. */
 
 const SHORTEST_WAIT = 100; // a shorter time between two steps gets no row
+const REREAD = 5 * SECOND; // the pause between two reads of what the dialog shows, once all of that has ended
 const OPERATIONS = ["fence", "stop", "start", "promote", "demote"];
 const LOOK_OF_STEP = {fail: "down", fence: "down", notice: "partial", wait: "partial", start: "online", promote: "online", gap: "gap",
     record: "offline"};
@@ -38,32 +39,21 @@ const isHitBy = (outage, i) => outage.affected.includes(i.id);
 /* ---- the list ---- */
 
 function incidentElement(i) {
+    const isRenamed = i.presentName && i.presentName !== i.name;
     return element("li", "", incidentLink(i, "entry",
         element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
-        element("b", "", nameOf(i)),
+        element("span", "", element("b", "", nameOf(i)), " ", isRenamed && weak("now ", nameOf({name: i.presentName}))),
         element("span", i.ended ? "" : i.planned || isMigrating(i) ? "state busy" : "state bad", whatOf(i)),
         weak(i.ended && (maxDowntimeOf(i) > 0 || i.has_gap) && lengthOf(i)),
         element("span", "name", whyOf(i))));
 }
 
-/* The whole name of a group selects its incidents, as in `clusport history`. Any other search finds words, and so does
- * a name that a node has too, such as that of a remote node. */
-function searchIncidents({status, incidents, outages}) {
-    const isSought = name => name.toUpperCase() === view.search.toUpperCase();
-    const group = status.groups.find(g => isSought(g.name));
-    const own = incidents.filter(i => i.group_id === group?.id || isSought(i.group));
-    if ((group || own.length) && !status.nodes.some(n => isSought(n.name)))
-        return own;
-    const wantedGroups = new Set(status.resources.filter(r => isWanted(r.name)).map(r => r.group));
-    return [...incidents, ...outages]
-        .filter(i => wantedGroups.has(i.group) || isWanted(i.name, i.from, i.to, i.summary, i.cause, i.outcome, i.reason, i.by));
-}
-
-function showIncidents(cluster, hasProblems) {
-    const {record, gaps} = cluster;
-    const wanted = searchIncidents(cluster).sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
+function showIncidents({status, record, gaps, incidents, outages, search}, hasProblems) {
+    const wanted = [...incidents, ...outages].filter(i => search.findsIncident(i))
+        .sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
     const ofGroups = wanted.filter(i => i.kind === "incident"), outageCount = wanted.length - ofGroups.length;
-    draw("incident-list", firstOf("incidents", wanted, 15), incidentElement);
+    const withPresentName = i => ({...i, presentName: status.groups.find(g => g.id === i.group_id)?.name});
+    draw("incident-list", firstOf("incidents", wanted, 15, withPresentName), incidentElement);
     setText("incident-totals", wanted.length === 0 ? "" : `Last ${view.range}: ${countText(ofGroups.length, "incident")}, ` +
         `${ofGroups.filter(i => !i.planned).length.toLocaleString("en")} unplanned` +
         (outageCount ? `; ${countText(outageCount, "node outage")}` : ""));
@@ -72,7 +62,7 @@ function showIncidents(cluster, hasProblems) {
         : !record.hasIncidents ? "Reading the incidents …"
         : gaps.some(gap => gap.to === Infinity) ? "There is no record of the present, so incidents may be missing."
         : wanted.length ? ""
-        : view.words.length ? `No incident of the last ${view.range} matches the search.`
+        : !search.isEmpty ? `No incident of the last ${view.range} matches the search.`
         : hasProblems ? `The problems above have no incident in the last ${view.range}. The single events tell more.`
         : `No incident is recorded for the last ${view.range}.`);
 }
@@ -178,7 +168,14 @@ async function readWithRelated(kind, id) {
 
 let opened = null; // what the dialog shows: `kind` and `id`, and the result of readWithRelated() or `error` once it is read
 
-/* Opens the incident that the address names, or closes the dialog. It is read again only while it can have changed. */
+/* An incident can change after its end, as when a lost node reports what it saw. Those that it lists can outlast it. */
+function needsReading({kind, id, incident, related, isMissing, readAt}, record) {
+    if (isMissing)
+        return record?.incidents[kind].has(Number(id));
+    return !incident || ongoingOf([incident, ...related]) || performance.now() - readAt >= REREAD;
+}
+
+/* Opens the incident that the address names and keeps it current, or closes the dialog. */
 async function updateOpenIncident(record) {
     const parameters = addressParameters(), kind = ["incident", "outage"].find(name => parameters.has(name));
     if (!kind) {
@@ -189,13 +186,12 @@ async function updateOpenIncident(record) {
     const id = parameters.get(kind);
     if (opened?.kind !== kind || opened.id !== id)
         opened = {kind, id};
-    const mine = opened, recorded = record?.incidents[kind].get(Number(id));
-    const mayHaveChanged = mine.isMissing ? recorded : !mine.incident?.ended || (recorded && recorded.ended !== mine.incident.ended);
-    if (!mine.isReading && mayHaveChanged) {
+    const mine = opened;
+    if (!mine.isReading && needsReading(mine, record)) {
         mine.isReading = true;
         showOpenIncident(record);
         const result = await readWithRelated(kind, id).catch(error => ({error: error.message}));
-        Object.assign(mine, {error: null, isMissing: false, isReading: false}, result);
+        Object.assign(mine, {error: null, isMissing: false, isReading: false, readAt: performance.now()}, result);
     }
     showOpenIncident(record);
 }

@@ -31,12 +31,13 @@ function describeCluster() {
     const period = choosePeriod();
     const incidents = record.since("incident", period.from), isStale = findDoubt() !== "";
     const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
+    const resourcesOf = groupBy(lastStatus.resources, r => r.group);
     return {
-        status: lastStatus, record, period, incidents, isStale,
+        status: lastStatus, record, period, incidents, resourcesOf, isStale,
         outages: record.since("outage", period.from),
         gaps: isStale ? [...record.gaps, {from: lastKnown, to: Infinity}] : record.gaps,
         incidentsOf: groupBy(incidents, i => i.group_id),
-        resourcesOf: groupBy(lastStatus.resources, r => r.group),
+        search: new Search(view.search, lastStatus, incidents, resourcesOf),
     };
 }
 
@@ -57,7 +58,7 @@ function showAll() {
     noteServingGroups(lastStatus);
     const cluster = describeCluster();
     showSummary(lastStatus, cluster.isStale);
-    showProblems(lastStatus.problems);
+    showProblems(cluster);
     showTimeline(cluster);
     showIncidents(cluster, lastStatus.problems.some(p => p.severity === "critical"));
     showEvents(cluster);
@@ -106,7 +107,7 @@ async function refresh() {
         const doubtBefore = record?.doubt, status = await readJson("status", {}, 5 * SECOND);
         const isOther = status.revision < lastStatus?.revision || status.cluster !== lastStatus?.cluster;
         lastStatus = withoutEmptyCoreGroup(status);
-        statusDoubt = record?.doubt || doubtBefore || (status.stale ? "The cluster service does not know the present state." : "");
+        statusDoubt = record?.doubt || doubtBefore || (status.stale ? staleText(status.stale_reason) : "");
         if (!statusDoubt && record?.doubt === "")
             lastTrusted = now();
         updateRecord(isOther);
@@ -125,7 +126,7 @@ async function refresh() {
 
 function followAddress() {
     readView();
-    $("search").value = addressParameters().get("search") ?? "";
+    $("search").value = view.search;
     if (record && !findDoubt() && record.length < RANGES.get(view.range))
         updateRecord(true);
     updateOpenIncident(record);

@@ -31,8 +31,9 @@ function problemElement(p) {
         record && element("p", "", incidentLink(record, "", `Open ${record.kind} ${record.id}`)));
 }
 
-function showProblems(problems) {
-    const wanted = problems.filter(p => isWanted(p.name, p.severity, p.summary, p.why, ...p.affects.map(each => each.text)));
+function showProblems({status: {problems}, search}) {
+    const namesOf = p => [p.name, ...p.affects.map(each => each.name), ...p.conditions.flatMap(each => [each.subject, each.node])];
+    const wanted = problems.filter(p => search.finds(namesOf(p), p.severity, p.summary, p.why, ...p.affects.map(each => each.text)));
     $("problems").hidden = problems.length === 0;
     setText("problems-title", wanted.length < problems.length ? `Problems: ${wanted.length} of ${problems.length} match` : "Problems");
     draw("problem-list", firstOf("problems", wanted, 6, p => ({...p, since: p.since && sinceText(Date.parse(p.since))})), problemElement);

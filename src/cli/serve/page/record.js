@@ -157,7 +157,7 @@ class ClusterRecord {
                 this.onEvent();
             }
             if (type === "stale")
-                doubt = `The cluster service does not know the present state (${data.new}).`;
+                doubt = staleText(data.new);
             this.isObsolete = type === "lost";
             return this.isObsolete || type === "caught-up";
         }, "high").catch(error => {

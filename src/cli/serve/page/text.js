@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 "use strict";
 
-/* This file writes times, durations and counts for people. */
+/* This file writes times, durations, counts and errors for people. */
 
 const SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR;
 const CLOCK = {hour: "2-digit", minute: "2-digit", hourCycle: "h23"}, DATE = {month: "short", day: "numeric"};
@@ -35,3 +35,20 @@ function shortListText(items, most = 6) {
     const rest = items.length - most;
     return items.slice(0, most).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
 }
+
+/* Returns an error of the API as a sentence, without the code that it has for programmers. */
+const sentenceOf = error => error[0].toUpperCase() + error.slice(1).replace(/ \(error \d+\)$/, "").replace(/[^.?]$/, "$&.");
+
+const NO_ANSWER = "The cluster service does not answer.";
+/* These are the reasons of the event port.stale, in the words of describe_staleness() of the command line. */
+const STALE_TEXTS = {
+    "disconnected": NO_ANSWER,
+    "no-answer": NO_ANSWER,
+    "no-quorum": "This node has no quorum or no ClusPort leader.",
+    "journal-failed": "This node cannot write its journal.",
+    "journal-stalled": "A write to the journal does not end.",
+    "corosync-waits": "Corosync is waiting.",
+    "checking": "Some resources have yet to be checked.",
+    "behind": "This node has yet to get the latest changes.",
+};
+const staleText = reason => STALE_TEXTS[reason] ?? "The cluster service does not know the present state.";

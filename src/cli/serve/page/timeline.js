@@ -69,12 +69,12 @@ function tickElement({left, text}) {
 /* ---- rows ---- */
 
 function chipElement(o, isStale) {
-    return element("li", "", nameOf(o), " ", weak(o.type), " ", stateOf(o, isStale));
+    return withKey(`chip ${o.name}`, element("li", "", nameOf(o), " ", weak(o.type), " ", stateOf(o, isStale)));
 }
 
 function laneElement({object: o, bar, resources, isStale}) {
     const noted = [o, ...resources ?? []].filter(each => each.detail && !isBad(each));
-    return element("li", "lane",
+    return withKey(o.id, element("li", "lane",
         element("div", "row",
             element("span", "", element("b", "", nameOf(o)), " ", weak(o.owner && `on ${o.owner}`), " ",
                 o.at_risk && element("span", "badge busy", "⚠ at risk")),
@@ -82,7 +82,7 @@ function laneElement({object: o, bar, resources, isStale}) {
         barElement(bar),
         resources?.length > 0 &&
             element("ul", "chips", ...resources.map(r => r.hiddenCount ? moreElement(r) : chipElement(r, isStale))),
-        ...noted.map(each => element("p", "weak", each !== o && `${each.name}: `, each.detail)));
+        ...noted.map(each => element("p", "weak", each !== o && `${each.name}: `, each.detail))));
 }
 
 /* Returns the objects with those first that need attention. */
@@ -91,14 +91,15 @@ function byUrgency(objects, isDisturbed = () => false) {
     return [...objects].sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-/* Returns the groups. Those that a problem keeps from serving have its `look`, and its time as `since`. */
+/* Returns the groups. Those that a problem keeps from serving have its `look`, and its time as `since`.
+ * The forecast finds no node for a group that is down either, but `clusport check` calls only one that runs "at risk". */
 function withEffects({groups, problems}) {
     const effects = new Map(problems.flatMap(p =>
         p.affects.filter(each => each.down).map(each => [each.name, {look: LOOK_OF_EFFECT[each.effect], since: p.since}])));
-    return groups.map(g => ({...g, ...effects.get(g.name)}));
+    return groups.map(g => ({...g, ...effects.get(g.name), at_risk: g.at_risk && !g.down && !effects.has(g.name)}));
 }
 
-function showTimeline({status, record, period, gaps, incidents, outages, resourcesOf, incidentsOf, isStale}) {
+function showTimeline({status, record, period, gaps, incidents, outages, resourcesOf, incidentsOf, search, isStale}) {
     const width = Math.max($("node-axis").clientWidth, 1), outagesOf = groupBy(outages, outage => outage.name);
     const laneOf = (object, own = [], resources) => {
         const stretches = stretchesOf({state: object.state, incidents: own, changes: record.changes.get(object.id) ?? [],
@@ -109,12 +110,12 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
         const layers = record.hasIncidents ? layersOf(stretches, period) : [];
         return {object, resources, isStale, bar: {layers, marks: marksOf(own, period, MARK_WIDTH / width * BAR_UNITS)}};
     };
-    const wantedResources = g => (resourcesOf.get(g.name) ?? []).filter(r => isWanted(g.name, r.name, r.type, r.state, r.owner));
+    const wantedResources = g => (resourcesOf.get(g.name) ?? []).filter(r => search.findsResource(g, r));
+    const isWanted = ({name, state}) => search.finds([name], state);
     const isShutDown = n => isBad(n) && ongoingOf(outagesOf.get(n.name))?.planned;
     const allNodes = byUrgency(status.nodes.map(n => isShutDown(n) ? {...n, look: "off"} : n));
-    const nodes = allNodes.filter(n => isWanted(n.name, n.state));
-    const wantedGroups = withEffects(status).filter(g =>
-        isWanted(g.name, g.state, g.owner, g.at_risk ? "at risk" : "") || wantedResources(g).length);
+    const nodes = allNodes.filter(isWanted);
+    const wantedGroups = withEffects(status).filter(g => search.findsGroup(g));
     /* If not all groups fit, those with the latest incidents are shown. Otherwise they keep their places. */
     const lastIncidentOf = g => incidentsOf.get(g.id)?.at(-1).time.from ?? 0;
     if (wantedGroups.length > FIRST_GROUPS)
@@ -130,7 +131,7 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
         n => chipElement(n, n.isStale));
     draw("node-list", firstOf("nodes", nodes, 16, n => laneOf(n, outagesOf.get(n.name))), laneElement);
     draw("network-list",
-        firstOf("networks", status.networks.filter(n => isWanted(n.name, n.state)), 8, n => ({...n, type: "network", isStale})),
+        firstOf("networks", status.networks.filter(isWanted), 8, n => ({...n, type: "network", isStale})),
         n => chipElement(n, n.isStale));
     draw("group-list", firstOf("groups", groups, FIRST_GROUPS, g =>
         laneOf(g, incidentsOf.get(g.id), firstOf(g.id, byUrgency(wantedResources(g)), 8))), laneElement);
