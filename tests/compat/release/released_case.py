@@ -8,6 +8,7 @@ for something that must be absent, such as a secret, stays, and so does one for 
 edits.py appends this file to the release's harness.py, which each test imports."""
 
 import json
+import pathlib
 import sys
 import unittest
 import unittest.mock
@@ -29,11 +30,13 @@ class ReleasedCase(unittest.TestCase):
             super().assertRegex(text, expected_regex, msg)
 
     def check_released_schema(self, value: object, schema: dict) -> object:
-        """Returns an answer of the API if it fits the release's description, which is a C array."""
+        """Returns an answer of the API if it fits the release's description."""
         import jsonschema  # Only the test of the API runs with a Python that must have it.
-        with open(f"{sys.argv[1]}/src/cli/openapi.h", encoding="ascii") as header:
-            numbers = header.read().partition("{")[2].partition("}")[0]
-        components = json.loads(bytes(map(int, numbers.split(","))))["components"]
+        path = pathlib.Path(sys.argv[1], "src/cli/openapi.h").resolve()
+        array = path.read_text(encoding="ascii").partition("{")[2].partition("}")[0]
+        # Release 1.8.0 has the description only as a list of numbers.
+        components = json.loads(path.with_suffix(".json").read_bytes() if "#embed" in array
+                                else bytes(map(int, array.split(","))))["components"]
         jsonschema.Draft202012Validator({**schema, "components": components}).validate(value)
         return value
 
