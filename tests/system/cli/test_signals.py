@@ -64,7 +64,7 @@ class Signals(CommandTest):
         if not os.path.exists(f"{BUILD}/src/replay/clusport-replay"):
             self.skipTest("clusport-replay is not built")
         # The checker of promises knows only services that the tests start.
-        process = self.spawn_program(*DEAF, CLUSPORT, "history", "--from", f"{SOURCE}/examples/report/report.tar.bz2",
+        process = self.spawn_program(*DEAF, CLUSPORT, "history", "--from", f"{SOURCE}/tests/system/cli/report.tar.bz2",
                                      env={**os.environ, "LD_PRELOAD": ""})
         self.assertIn("node1 was lost", "".join(process.communicate(timeout=LIMIT)))
 
