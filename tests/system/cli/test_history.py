@@ -117,7 +117,7 @@ class OneMachine(CommandTest):
 
         lines = self.terminal_lines("why", self.group)
         self.assertLessEqual(max(map(len, lines)), 80, lines)
-        self.assertIn("clusport resource online 'my shop'", lines[-1])
+        self.assertRegex("\n".join(lines), r"clusport resource online 'my shop'\s+What to do: It keeps failing")
         times = re.findall(r"(?m)^(\S+) .* my shop did not start", piped.partition("STEP")[2])
         self.assertRegex(self.on_terminal("why", self.group),
                          rf"STEP {times[0]} [^(]*code 1: 10:00:01 \[4711\] pid=4711 {error} [^(]* "
