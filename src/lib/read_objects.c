@@ -22,9 +22,12 @@ struct objects_answer {
 };
 
 /* Each part has at least one byte, so the counts cannot claim more memory than the page justifies.
- * The room for the pointers is taken at once, so that the texts are copied only here. */
-static uint32_t add_page_of_objects(const struct rpc_bytes *table, size_t part_count,
-                                    struct objects_answer *answer, uint32_t *ret_count)
+ * The room for the pointers is taken at once, so that the texts are copied only here. Unless
+ * `reply` is NULL, it holds the table of the first page and becomes the answer's buffer, because
+ * the page faults of a new one would cost more than the call. */
+static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct buffer *reply,
+                                    size_t part_count, struct objects_answer *answer,
+                                    uint32_t *ret_count)
 {
     struct reader in = reader_over(table->data, table->size);
     uint64_t count = 0;
@@ -36,10 +39,21 @@ static uint32_t add_page_of_objects(const struct rpc_bytes *table, size_t part_c
     if (in.failed || count > reader_left(&in) / part_count)
         return ERR_INVALID_DATA;
     *ret_count = (uint32_t)count;
-    buffer_reserve(&answer->texts, reader_left(&in) + (count * part_count + 1) * sizeof(char *));
-    return buffer_append(&answer->texts, in.data + in.at, reader_left(&in)) < 0
-               ? ERR_NOT_ENOUGH_MEMORY
-               : ERR_SUCCESS;
+    const size_t size = reader_left(&in), pointers = (count * part_count + 1) * sizeof(char *);
+    if (!reply) {
+        buffer_reserve(&answer->texts, size + pointers);
+        return buffer_append(&answer->texts, in.data + in.at, size) < 0 ? ERR_NOT_ENOUGH_MEMORY
+                                                                        : ERR_SUCCESS;
+    }
+    const size_t at = (size_t)(in.data + in.at - reply->data);
+    if (buffer_reserve(reply, sizeof(CLUSPORT_OBJECTS) + pointers) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    memmove(reply->data + sizeof(CLUSPORT_OBJECTS), reply->data + at, size);
+    reply->size = sizeof(CLUSPORT_OBJECTS) + size;
+    buffer_fini(&answer->texts);
+    answer->texts = *reply;
+    *reply = (struct buffer){};
+    return ERR_SUCCESS;
 }
 
 static uint32_t ask_for_page_of_objects(struct api_object *cluster, struct private_ReadObjectsEx *a,
@@ -51,9 +65,10 @@ static uint32_t ask_for_page_of_objects(struct api_object *cluster, struct priva
                                                               .args = a,
                                                               .arena = arena,
                                                               .ret_generation = ret_generation});
-    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE
-               ? read_page_of_1_8(cluster, a, arena, ret_generation)
-               : error;
+    if (error != ERR_RPC_S_PROCNUM_OUT_OF_RANGE)
+        return error;
+    arena->reply = NULL; /* that takes several calls */
+    return read_page_of_1_8(cluster, a, arena, ret_generation);
 }
 
 /* Returns ERROR_CAN_NOT_COMPLETE if the cluster or the connection changes between two pages. */
@@ -66,7 +81,8 @@ static uint32_t read_pages_of_objects(struct api_object *cluster,
     if (buffer_append_zero(&ret->texts, sizeof(CLUSPORT_OBJECTS)) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     for (uint64_t previous = 0, generation = 0;; previous = generation) {
-        _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+        _cleanup_(buffer_fini) struct buffer reply = {};
+        _cleanup_(rpc_arena_fini) struct rpc_arena arena = {.reply = &reply};
         struct private_ReadObjectsEx a = asked;
         uint32_t count = 0;
         uint32_t error = ask_for_page_of_objects(cluster, &a, &arena, &generation);
@@ -74,7 +90,8 @@ static uint32_t read_pages_of_objects(struct api_object *cluster,
             (generation != previous || (uint64_t)a.revision != ret->revision))
             return ERR_CAN_NOT_COMPLETE;
         if (error == 0)
-            error = add_page_of_objects(&a.table, asked.parts.size, ret, &count);
+            error = add_page_of_objects(&a.table, asked.skipped == 0 ? arena.reply : NULL,
+                                        asked.parts.size, ret, &count);
         ret->revision = (uint64_t)a.revision;
         if (error == 0 && a.stale && *a.stale)
             snprintf(ret->stale, sizeof(ret->stale), "%s", a.stale);

@@ -434,7 +434,10 @@ uint32_t rpc_client_call_fd(struct rpc_client *c, const struct rpc_interface *i,
     else if (error == 0 && ret_fd)
         *ret_fd = TAKE_FD(answer.fd);
     cleanup_close(&answer.fd);
-    buffer_fini(&answer.stub);
+    struct buffer *kept = arena ? arena->reply : NULL;
+    buffer_fini(kept ? kept : &answer.stub);
+    if (kept)
+        *kept = answer.stub;
     return error;
 }
 

@@ -84,7 +84,7 @@ void ndr_raw(struct ndr *n, void **data, uint32_t size)
         buffer_append(n->out, *data, size);
         return;
     }
-    if (!n->arena) {
+    if (!n->arena || n->arena->reply) {
         *data = (void *)reader_bytes(&n->in, size);
         return;
     }

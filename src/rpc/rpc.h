@@ -23,6 +23,8 @@ struct rpc_arena {
     size_t used, limit;  /* a limit of 0 is none */
     struct quota *quota; /* quota against which the blocks count, or NULL */
     const char *reason;  /* see rpc_client_call() */
+    /* If set, it takes the reply of each rpc_client_call(), and decoded bytes point into it. */
+    struct buffer *reply;
 };
 
 void rpc_arena_fini(struct rpc_arena *a);
