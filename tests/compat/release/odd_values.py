@@ -167,6 +167,18 @@ def read_everything(version, folder):
         yield version.run(*command.split()).stdout
 
 
+def end_preference(version, _folder):
+    """Yields what is wrong after `owners --any`. It must be refused, or leave no preference."""
+    version.run("group", "create", "g")
+    result = version.run("group", "owners", "g", "--any")
+    exported = version.run("export", "g")
+    if result.returncode != 0:
+        if "finish the upgrade first" not in result.stderr:
+            yield result.stderr
+    elif "group owners" in exported.stdout or exported.stderr:
+        yield f"it succeeded, but: {exported.stdout}{exported.stderr}"
+
+
 def with_service(service_version, version, *runs):
     with Service() as service:
         types = f"{service.folder}/types"
@@ -205,3 +217,6 @@ def check(released, today, report):
     report.begin("Today's export and lists with the released service")
     for before, now in zip(*(with_service(released, version, read_everything) for version in (released, today)), strict=True):
         report.compared(ascii(before[:60]), [] if now == before else [f"it was {before!a}, and is {now!a}"])
+    for service in released, today:
+        report.compared(f"group owners --any with the service of {service.name}",
+                        with_service(service, today, end_preference))
