@@ -13,6 +13,7 @@ import sys
 import tempfile
 import time
 
+import clusport
 from commands import CliTest, CommandTest, outcome, run
 from files import read, write, write_script
 from harness import CLUSPORT, LIMIT, main, until
@@ -48,6 +49,9 @@ class FullDisk(CliTest):
             [ -e {hold} ] || exec echo done
             echo begin; while [ -e {hold} ]; do sleep 0.1; done; exit 75""")
         self.assertEqual(retrying.stdout.readline(), "begin\n")
+        cluster = self.enterContext(clusport.Cluster())
+        closed = cluster.watch("group.added", since=0, once_per_cluster="closed")
+        self.assertTrue(closed.next(LIMIT))
         filler = f"/proc/{service.process.pid}/root{service.state}/filler"
         with open(filler, "wb", buffering=0) as file, contextlib.suppress(OSError):
             while True:
@@ -56,15 +60,16 @@ class FullDisk(CliTest):
         until(lambda: run("registry", "set", "key", str(next(names)), 100000 * "x").returncode)
         late = outcome("watch", "--once-per-cluster", "late", "--timeout", "0", "--exec", "true")
         self.assertEqual((late[0], "yet, and waits" in late[2]), (124, True), late)
-        os.unlink(hold)  # the cluster cannot store the end of this turn yet
-        self.assertIn("retrying", retrying.stderr.readline())
+        closed.close()  # the cluster cannot store the end of a turn yet
+        os.unlink(hold)
+        self.assertEqual(retrying.stdout.readline(), "done\n")
         os.kill(int(read(pid_file)), signal.SIGKILL)
         self.assertEqual(watch.stdout.readline(), "Failed\n")
         until(lambda: watch.stdout.readline() == "Online\n")
         os.unlink(filler)
         until(lambda: run("group", "offline", "g", "--wait").returncode == 0)
         self.assertEqual(watch.stdout.readline(), "OfflinePending\n")
-        self.assertEqual(retrying.stdout.readline(), "done\n")
+        self.done("watch", "--once-per-cluster", "closed", "--count", "1", "--exec", "true")
 
 
 class Hooks(CommandTest):
