@@ -122,6 +122,8 @@ void pipeline_vouch(struct pipeline *p);
 /* Returns why the model may have only the last known states, as a reason of "port.stale", or "". A
  * sync ends "behind". */
 const char *pipeline_stale_reason(struct pipeline *p);
+/* Returns whether this resource is a cause of the reason "checking". */
+bool pipeline_awaits_check(const struct model *m, const struct resource *r);
 /* Returns whether the service of a cluster was frozen, and has made no sync since. */
 bool pipeline_was_frozen(struct pipeline *p);
 /* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It

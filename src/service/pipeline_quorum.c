@@ -273,15 +273,18 @@ static bool is_model_mirror(const struct model *m)
 
 /* The check of a loss waits for the journal too. In a mirror it is Pacemaker's, and may be far off,
  * so only a state that Pacemaker does not vouch for counts there. */
+bool pipeline_awaits_check(const struct model *m, const struct resource *r)
+{
+    return is_model_mirror(m) ? r->is_unprobed
+                              : r->o.state == RESOURCE_ONLINE && (!r->verified || r->loss);
+}
+
 static bool has_unchecked_resource(const struct model *m)
 {
-    const bool is_mirror = is_model_mirror(m);
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
-    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
-        const struct resource *r = e->value;
-        if (is_mirror ? r->is_unprobed : r->o.state == RESOURCE_ONLINE && (!r->verified || r->loss))
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
+        if (pipeline_awaits_check(m, e->value))
             return true;
-    }
     return false;
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <string.h>
 
 #include "model/object_parts.h"
 #include "model/select.h"
@@ -15,7 +16,9 @@ struct object_page {
     struct selection *selection;
     size_t to_skip;
     bool has_more;
-    struct key_view key; /* if the query is for one */
+    bool is_checking;                /* the service has yet to check some resource */
+    bool has_checked, has_unchecked; /* of the resources on all pages, and those of their groups */
+    struct key_view key;             /* if the query is for one */
     struct buffer table;
 };
 
@@ -68,6 +71,19 @@ static int find_queried_objects(const struct request *r, const struct object_pag
     return o && model_is_selected(m, p->selection, o) ? list_append(ret, (void *)o) : 0;
 }
 
+static void note_checks(const struct model *m, struct object_page *p, const struct object *o)
+{
+    if (o->type == OBJECT_GROUP) {
+        const struct pointer_list *members = &((const struct group *)o)->resources;
+        for (size_t i = 0; i < members->count; i++)
+            note_checks(m, p, members->items[i]);
+    } else if (o->type == OBJECT_RESOURCE) {
+        const bool awaits_check = pipeline_awaits_check(m, (const struct resource *)o);
+        p->has_unchecked |= awaits_check;
+        p->has_checked |= !awaits_check;
+    }
+}
+
 /* Appends the objects of a type that belong to this page. Returns their number. */
 static uint32_t put_objects_of_type(const struct request *r, struct object_page *p,
                                     enum object_type type)
@@ -82,6 +98,8 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
     }
     p->table.failed |= find_queried_objects(r, p, type, &found) < 0;
     for (size_t i = 0; i < found.count; i++) {
+        if (p->is_checking)
+            note_checks(request_model(r), p, found.items[i]);
         if (!page_takes_object(p))
             continue;
         model_prefetch(&found, i);
@@ -93,13 +111,15 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
 
 static uint32_t put_page_of_objects(struct request *r, struct private_ReadObjectsEx *a)
 {
+    const char *stale = pipeline_stale_reason(r->service->pipeline);
     _cleanup_(object_page_fini) struct object_page p = {
         .query = {.types = a->types,
                   .name = a->name,
                   .parts = a->parts.data,
                   .part_count = a->parts.size,
                   .leader = pipeline_leader(r->service->pipeline)},
-        .to_skip = a->skipped};
+        .to_skip = a->skipped,
+        .is_checking = strcmp(stale, "checking") == 0};
     const int error = selection_decode(a->selection.data, a->selection.size, &p.selection);
     if (error < 0 || !object_query_is_valid(&p.query))
         return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
@@ -123,14 +143,15 @@ static uint32_t put_page_of_objects(struct request *r, struct private_ReadObject
         return ERR_NOT_ENOUGH_MEMORY;
     a->revision = (int64_t)model_revision(request_model(r));
     a->has_more = p.has_more;
+    /* One check that hangs must not hold up the programs that ask only about other resources. */
+    if (request_set_text(r, p.has_checked && !p.has_unchecked ? "" : stale, &a->stale) != 0)
+        return ERR_NOT_ENOUGH_MEMORY;
     return request_set_bytes(r, p.table.data, p.table.size, &a->table);
 }
 
 PRIVATE_OPERATION(ReadObjectsEx)
 {
-    const uint32_t code = put_page_of_objects(r, a);
-    return code ? code
-                : request_set_text(r, pipeline_stale_reason(r->service->pipeline), &a->stale);
+    return put_page_of_objects(r, a);
 }
 
 /* Only libraries of 1.8.0 call this. */
