@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "change/progress.h"
 #include "model/internal.h"
+#include "model/property_effects.h"
 #include "model/schema.h"
 #include "model/shown_state.h"
 
@@ -71,7 +72,8 @@ static const struct resource *find_blocker_of_resource(struct progress_search *s
 }
 
 /* A group waits for those before it only until it begins to start, and only if they are wanted.
- * On Pacemaker the order is optional: the group starts once they have failed. */
+ * On Pacemaker the order is optional: the group starts once they have failed. During a backoff the
+ * next start may be seconds away, and the group then follows. */
 static const struct resource *find_blocker_of_group(struct progress_search *s,
                                                     const struct group *g)
 {
@@ -88,7 +90,7 @@ static const struct resource *find_blocker_of_group(struct progress_search *s,
         const struct resource *blocker = object_shown_state(&before->o) == GROUP_FAILED
                                              ? find_final_failure(s, before->resources)
                                              : find_blocker(s, &before->o);
-        if (blocker)
+        if (blocker && !(blocker->want_online && restart_keeps_trying(&blocker->o)))
             return blocker;
     }
     return NULL;

@@ -32,6 +32,11 @@ bool restart_uses_backoff(const struct object *resource)
     return true;
 }
 
+bool restart_keeps_trying(const struct object *resource)
+{
+    return restart_uses_backoff(resource) && object_dword(resource, "RestartAction") != RESTART_NOT;
+}
+
 uint32_t restart_retry_ms(const struct object *resource)
 {
     return MAX(object_dword(resource, "RetryPeriodOnFailure"),

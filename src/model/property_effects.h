@@ -9,6 +9,8 @@
 /* Returns whether the delay doubles with each restart on one machine. An administrator who has
  * changed one of the restart properties gets what they say instead. */
 bool restart_uses_backoff(const struct object *resource);
+/* Returns whether each failure is followed by a restart, within minutes. */
+bool restart_keeps_trying(const struct object *resource);
 /* Returns the wait after RestartThreshold without that backoff, or UINT32_MAX for no retry. */
 uint32_t restart_retry_ms(const struct object *resource);
 

@@ -165,6 +165,17 @@ class OneMachine(Doors):
         self.expect_look("web", "current app=Offline db=Failed")
         self.expect_wait("Online resource app", "timeout")  # an administrator may repair it
 
+    def test_an_earlier_group_in_its_backoff(self):
+        mended = f"{self.service.folder}/mended"
+        script = write_script(f"{self.service.folder}/db", f"[ $1 != Online ] || [ -e {mended} ]")
+        self.do("group create base", "group depend web base",
+                f"resource create db --group base --type 'Generic Script' ScriptFilepath={script}")
+        wait = self.spawn("group", "online", "web", "--wait")
+        with clusport.Cluster() as cluster:
+            until(lambda: "after 4 restarts" in cluster.resources["db"].info.detail)
+        write_script(mended, "")
+        self.assertEqual(wait.wait(LIMIT), 0)
+
     def test_a_failed_group_that_starts_earlier(self):
         self.do("group create base", "group depend web base")
         self.add_failing("db", "base")
@@ -232,6 +243,19 @@ class OneMachine(Doors):
         waits = self.keep_waiting("Online", "group", "web")
         lock.close()
         self.expect_end(waits, "reached")
+
+    def test_a_hung_check_makes_no_other_resource_stale(self):
+        lock = self.add_held("slow", "LooksAlive", "IsAlive")
+        self.do("group online web --wait")
+        self.service.kill()
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        self.service.start()
+        self.expect_wait("Online resource app", "reached")
+        with clusport.Cluster() as cluster:
+            found = [*cluster.resources.select("resource/a*"), cluster.resources["slow"].info,
+                     cluster.groups["web"].info]
+        self.assertEqual([(each.name, each.stale) for each in found],
+                         [("app", False), ("slow", True), ("web", True)])
 
     def test_an_empty_selection(self):
         self.expect_look("none", "current")
