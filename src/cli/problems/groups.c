@@ -328,6 +328,15 @@ static void add_group_left_stopped(struct problem_list *list, const struct diagn
     }
 }
 
+static bool has_affected_resource(const struct problem *p, const struct status_row *r)
+{
+    VECTOR_FOREACH (each, p->affects) {
+        if (each->type == AFFECTED_RESOURCE && each->name == r->name)
+            return true;
+    }
+    return false;
+}
+
 static void add_due_restarts(struct problem_list *list, const struct view_group *g)
 {
     MEMBER_FOREACH (r, g->row) {
@@ -337,7 +346,8 @@ static void add_due_restarts(struct problem_list *list, const struct view_group 
             problem_raise(list, (struct root){ROOT_GROUP, g->row->name}, WEIGHT_NOTE);
         char *cause = formatted_text("a change of %s has not taken effect", g->row->name);
         problem_set_cause(p, "restart", view_keep(list->view, cause));
-        add_affected_resource(list->view, p, r);
+        if (!is_member_degraded(list->view, r) || !has_affected_resource(p, r))
+            add_affected_resource(list->view, p, r);
     }
 }
 

@@ -7,7 +7,7 @@ import re
 import signal
 
 from commands import USER, CliTest, run
-from files import write
+from files import write, write_script
 from harness import main, until
 
 
@@ -76,6 +76,21 @@ class Changes(CliTest):
         self.assertEqual(self.head(), fine)
         self.done("resource", "unset", "app", "StopMode")
         self.assertIn("needs a restart to apply StopMode", self.head()[2])
+
+    def test_a_degraded_resource_that_needs_a_restart_has_one_line(self):
+        folder = self.service.folder
+        os.mkdir(f"{folder}/none")
+        write_script(f"{folder}/none/none", """case $1 in
+            start) touch "$0.runs" ;;
+            stop) rm -f "$0.runs" ;;
+            monitor) [ -e "$0.runs" ] && exit 190; exit 7 ;;
+            esac""")
+        self.service.stop()
+        self.service.start(options=["--ocf-path", folder])
+        self.do("resource delete app", "resource create open --group web --type Open Size=1",
+                "group online web --wait", "resource set open Size=2")
+        until(lambda: "web is degraded" in self.done("status"))
+        self.assertEqual(self.done("status").count("needs a restart"), 1)
 
     def test_the_empty_core_group_is_no_problem(self):
         self.assertNotIn("Cluster Group", self.done("status"))
