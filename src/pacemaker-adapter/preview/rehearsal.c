@@ -145,6 +145,21 @@ static void rehearse_cleanups(const struct plan *p, xmlNode *cib, json_t *cleare
     }
 }
 
+/* Pacemaker forgets the failures of a resource that gets new parameters. The scheduler would only
+ * plan that, and leave the starts and moves that follow to its next run. */
+static void rehearse_forgotten_failures(const struct plan *p, xmlNode *cib, json_t *cleared)
+{
+    const json_t *part;
+    size_t i;
+    json_array_foreach (json_object_get(p->in, "parts"), i, part) {
+        const struct cib_object *o = plan_named(p, json_object_get(part, "object"));
+        if (o && o->resource && o->resource->managed &&
+            json_is_true(json_object_get(part, "retry")) &&
+            json_object_size(json_object_get(part, "parameters")) > 0)
+            rehearse_cleanup(p, cib, o->resource->id, NULL, cleared);
+    }
+}
+
 int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared)
 {
     xmlNode *cib = xmlDocGetRootElement(copy);
@@ -154,5 +169,6 @@ int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared)
         rehearse_eviction(p, copy);
     else
         rehearse_cleanups(p, cib, cleared);
+    rehearse_forgotten_failures(p, cib, cleared);
     return cib_apply_edit(cib, &p->edit);
 }
