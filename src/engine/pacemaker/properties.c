@@ -45,7 +45,8 @@ static int put_property(json_t *request, const char *field, const struct propert
 /* Returns whether the property only describes the object and cannot be set. */
 static bool is_only_shown(const struct property *p)
 {
-    static const char *const names[] = {SETTING "constraints", SETTING "id", SETTING "kind"};
+    static const char *const names[] = {SETTING "constraints", SETTING "id", SETTING "kind",
+                                        SETTING_ALTERED};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (text_equal(p->name, names[i]))
             return true;
@@ -329,6 +330,22 @@ static void drop_unchanged_properties(const struct property_table *before,
     }
 }
 
+/* Takes the removal of SETTING_ALTERED out of the changes. */
+static int put_restoration(const struct model *m, const struct object *o,
+                           struct property_table *changes, json_t *request)
+{
+    const struct property *p = property_find(changes, SETTING_ALTERED);
+    const struct property *names = property_find(&o->common, CLASS_NAMES);
+    if (!p || !property_asks_for_default(p))
+        return 0;
+    property_remove(changes, SETTING_ALTERED);
+    if (json_object_set_new(request, "restore", json_true()) < 0)
+        return -ENOMEM;
+    return o->type == OBJECT_GROUP && names
+               ? put_groups_apart(m, (const struct group *)o, names, request)
+               : 0;
+}
+
 uint32_t properties_to_set(const struct model *m, const struct object *o, enum property_scope scope,
                            const void *list, size_t size, json_t *request)
 {
@@ -342,12 +359,12 @@ uint32_t properties_to_set(const struct model *m, const struct object *o, enum p
         return code;
     if (scope == PROPERTIES_COMMON)
         return put_common_changes(m, o, &before, &changes, request);
-    int r = 0;
+    int r = put_restoration(m, o, &changes, request);
     drop_unchanged_properties(&o->private_, &changes);
     for (size_t i = 0; i < changes.count; i++)
         if (is_only_shown(&changes.items[i]))
             return ERR_RESOURCE_PROPERTY_UNCHANGEABLE;
-    if (o->type == OBJECT_RESOURCE)
+    if (o->type == OBJECT_RESOURCE && r == 0)
         r = put_private_changes((const struct resource *)o, &before, &changes, request);
     for (size_t i = 0; o->type != OBJECT_RESOURCE && i < changes.count && r == 0; i++)
         r = put_property(request, "private", &changes.items[i], true);

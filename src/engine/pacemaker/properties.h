@@ -12,6 +12,9 @@
 
 /* Private properties with this prefix show the "settings" of the adapter's reports. */
 #define SETTING "Pacemaker."
+/* This one names what another tool has taken from ClusPort's part of the CIB. Its removal restores
+ * that. */
+#define SETTING_ALTERED SETTING "altered"
 
 /* Returns whether only the model keeps the properties of this type, as for nodes and networks. The
  * adapter still adds the private properties "Pacemaker.*". */

@@ -209,7 +209,7 @@ uint32_t properties_check_model_only(const struct model *m, const struct model_c
 }
 
 /* Returns whether Pacemaker restarts the resource for these private properties. It does not for
- * those that no agent gets. */
+ * those that no agent gets. A restored colocation may move it. */
 static bool changes_used_parameter(const struct resource *r, const struct property_table *wanted,
                                    const json_t *reported)
 {
@@ -217,6 +217,8 @@ static bool changes_used_parameter(const struct resource *r, const struct proper
         return false;
     for (const struct property *p = wanted->items; p && p < wanted->items + wanted->count; p++) {
         const struct property *old = property_find(&r->o.private_, p->name);
+        if (strcmp(p->name, SETTING_ALTERED) == 0 && p->size == 0)
+            return true;
         if (!(old && property_equal(old, p)) && strncmp(p->name, SETTING, strlen(SETTING)) != 0 &&
             !json_object_get(json_object_get(reported, "private"), p->name))
             return true;

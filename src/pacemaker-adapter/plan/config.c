@@ -17,6 +17,7 @@
 #include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/policy.h"
+#include "pacemaker-adapter/plan/restore.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/plan/value.h"
 #include "pacemaker-adapter/report/instance.h"
@@ -506,7 +507,8 @@ void plan_rename(struct plan *p)
 
 static bool has_something_to_set(const json_t *request)
 {
-    static const char *const fields[] = {"parameters", "meta", "operations", "failback", "apart"};
+    static const char *const fields[] = {"parameters", "meta",  "operations",
+                                         "failback",   "apart", "restore"};
     for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
         if (json_object_get(request, fields[i]))
             return true;
@@ -531,6 +533,7 @@ void plan_set(struct plan *p)
         plan_park(p, n);
     if (json_is_true(json_object_get(p->in, "unpark")))
         plan_unpark_object(p);
+    plan_restore(p, n, u);
     plan_put_parameters(p, u);
     plan_put_meta(p, u);
     plan_put_operations(p, u);
