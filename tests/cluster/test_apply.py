@@ -6,7 +6,7 @@ import os
 import re
 
 from applying import GROUP, ONLINE, Commits, depend
-from harness import until
+from harness import need, until
 from nodes import FOLDER, NODES, Nodes, lab, main
 
 
@@ -37,6 +37,91 @@ class Apply(Commits, Nodes):
         self.inside("node1", "crm_resource", "--resource", "server", "--meta", "--set-parameter", "failure-timeout", "--parameter-value", "77s")
         until(lambda: self.field("resource", "server", "common")["RestartPeriod"] == 77000)
         self.change(site(2), [])
+
+    def pcs(self, *words):
+        self.inside("node1", "pcs", *words)
+        self.settle()
+
+    def await_drift(self, lines):
+        until(lambda: self.attempt_command("apply", "--dry-run", "-", input="\n".join([*lines, "# end\n"])).returncode == 3)
+        return self.apply(3, lines, "--dry-run")
+
+    def test_a_member_without_its_colocation_is_brought_back(self):
+        lines = [GROUP, self.app("db"), self.app("server"), depend("server", "db")]
+        self.apply(0, [*lines, ONLINE])
+        home = self.field("group", "web", "owner")
+        self.pcs("constraint", "location", "server", "prefers", f"{self.others(home)[0]}=10")
+        self.assertEqual(self.apply(0, lines, "--dry-run"), "nothing differs\n")
+        self.pcs("constraint", "delete", "clusapi-with-server")
+        self.assertRegex(self.await_drift(lines), "restore .*: colocation with its group")
+        self.assertIn("would move 'server'", self.apply(1, lines, "--safe"))
+        self.change(lines, ["server 1"])
+        self.assertIn(home, self.inside("node1", "crm_resource", "--locate", "--resource", "server"))
+        self.assertIn("location-server", self.inside("node1", "cibadmin", "--query", "--scope", "constraints"))
+
+    def test_what_pcs_takes_away_is_restored(self):
+        lines = [GROUP, "clusport group set web Priority=3000", self.app("db"), self.app("server"), depend("server", "db")]
+        self.apply(0, [*lines, ONLINE])
+        self.pcs("constraint", "delete", "clusapi-after-db")
+        self.pcs("resource", "op", "delete", "server-stop")
+        self.pcs("resource", "op", "delete", "db-monitor")
+        self.inside("node1", "cibadmin", "--modify", "--xml-text", '<rsc_order id="clusapi-dep-server-db" kind="Optional"/>')
+        self.pcs("resource", "meta", "web", "priority=", "resource-stickiness=")
+        said = self.await_drift(lines)
+        for part in "order after its group", "order after a provider, stop operation", "IsAlivePollInterval", "priority, resource-stickiness":
+            self.assertIn(part, said)
+        self.change(lines, [], "--safe")
+
+    def test_what_apply_leaves_to_the_administrator_is_named(self):
+        lines = [GROUP, self.app("server")]
+        self.apply(0, [*lines, ONLINE])
+        self.pcs("resource", "unmanage", "server")
+        self.assertRegex(self.await_drift(lines), "not managed.*: server; .* unset Pacemaker.is-managed")
+        self.command("resource", "unset", "server", "Pacemaker.is-managed")
+        self.apply(0, lines, "--dry-run")
+        self.pcs("resource", "disable", "web")
+        until(lambda: self.field("resource", "server", "state") == "Offline")
+        self.assertRegex(self.await_drift(lines), "not running: server; .* group online")
+        self.command("group", "online", "web", "--wait")
+        self.apply(0, lines, "--dry-run")
+        self.pcs("resource", "delete", "web", "--force")
+        until(lambda: self.attempt_command("group", "show", "web").returncode)
+        self.assertIn("says how to restore it", self.apply(1, lines))
+        self.command("group", "create", "web")
+        self.apply(0, lines)
+
+    def test_a_resource_that_pacemaker_is_still_removing(self):
+        lines = [GROUP, self.app("server")]
+        self.apply(0, [*lines, ONLINE])
+        self.pcs("property", "set", "stop-orphan-resources=false")
+        try:
+            for xpath in "//rsc_colocation[@rsc='server']", "//rsc_order[@then='server']", "//primitive[@id='server']":
+                self.inside("node1", "cibadmin", "--delete", "--xpath", xpath)
+            self.wait(["node2"], "exists", "group", "server")
+            self.assertIn("Pacemaker has yet to stop it", self.apply(1, lines))
+        finally:
+            self.pcs("property", "set", "stop-orphan-resources=")
+
+    def test_the_plan_of_a_revert_has_all_that_follows(self):
+        def site(version):
+            return [GROUP, self.app("address"), self.app("db", version), self.app("server"), depend("server", "db")]
+        self.apply(0, [*site(1), ONLINE])
+        with self.subTest("a restart by an administrator's constraint"):
+            other = ["clusport group create --or-update other", self.app("theirs", group="other")]
+            self.apply(0, [*other, "clusport group online other"])
+            self.pcs("constraint", "order", "db", "then", "theirs")
+            self.assertIn("restart 'theirs'", self.apply(3, [*site(2), *other], "--dry-run"))
+            self.apply(0, ["clusport group delete other --recursive"], "--prune")
+        self.apply(3, site("broken"))
+        self.settle()
+        home = self.field("group", "web", "owner")
+        self.assertEqual([(a["action"], a["resource"]) for a in self.plan(3, site(1), "--dry-run")["actions"]],
+                         [("start", "db"), ("start", "server")])
+        self.pcs("constraint", "location", "db", "prefers", self.others(home)[0])
+        self.assertEqual((self.field("group", "web", "owner"), self.field("resource", "address", "state")), (home, "Online"))
+        self.assertIn("would move 'address'", self.apply(1, site(1), "--safe"))
+        self.apply(0, site(1))
+        self.assertEqual(self.field("group", "web", "owner"), self.others(home)[0])
 
     def test_the_plan_has_a_move_and_a_deferred_restart(self):
         lines = [GROUP, self.app("server")]
@@ -76,4 +161,5 @@ class Apply(Commits, Nodes):
 
 
 if __name__ == "__main__":
+    need("pcs")
     main()

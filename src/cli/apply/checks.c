@@ -16,8 +16,27 @@
 enum preview_use {
     USE_ALL,
     USE_FOR_STATE,   /* none: their starts and stops follow from the new dependencies */
-    USE_FOR_RESTART, /* the same holds for restarts, except of those that get new properties */
+    USE_FOR_RESTART, /* the same holds for restarts, except of those with a cause of their own */
 };
+
+static struct plan_object *find_previewed_restart(const struct plan *p, const json_t *action)
+{
+    return json_has_text(action, "action", "restart")
+               ? map_get(p->resources_by_name, json_text_field(action, "resource"))
+               : NULL;
+}
+
+/* If not, something else restarts it, such as an administrator's order constraint. */
+static bool follows_previewed_provider(const struct plan *p, const struct plan_object *r)
+{
+    for (size_t i = 0; r->present && i < r->present->providers.count; i++) {
+        const struct plan_object *old =
+            map_get(p->resources_by_name, r->present->providers.items[i]);
+        if (old && old->is_previewed)
+            return true;
+    }
+    return false;
+}
 
 static void keep_previewed_actions(struct plan *p, const json_t *preview, enum preview_use use)
 {
@@ -25,10 +44,15 @@ static void keep_previewed_actions(struct plan *p, const json_t *preview, enum p
     if (p->cli->request.is_dry_run && *json_text_field(preview, "warning"))
         cli_note(p->cli, "warning: %s", json_text_field(preview, "warning"));
     JSON_FOREACH (action, json_object_get(preview, "actions")) {
+        struct plan_object *r = find_previewed_restart(p, action);
+        if (r && use == USE_FOR_RESTART)
+            r->is_previewed = true;
+    }
+    JSON_FOREACH (action, json_object_get(preview, "actions")) {
         struct plan_object *r = map_get(p->resources_by_name, json_text_field(action, "resource"));
         const bool is_restart = json_has_text(action, "action", "restart");
         if (r && r->wanted && use == USE_FOR_RESTART && is_restart)
-            r->restarts_itself |= is_reconfigured(r);
+            r->restarts_itself |= is_reconfigured(r) || !follows_previewed_provider(p, r);
         else if (!r || (!r->stops && (!r->wanted || use != USE_FOR_STATE)))
             json_array_append(p->other_actions, action);
     }

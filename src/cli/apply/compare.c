@@ -271,7 +271,7 @@ static int compare_declared_object(struct value_comparison *values, struct plan_
         note_changed_part(o, "dependencies", word_present_links(o), word_planned_links(o));
     o->needs_restart =
         o->group && o->present && present_resource(o)->status & CLUSPORT_STATUS_NEEDS_RESTART;
-    if (o->needs_restart)
+    if (o->needs_restart && !o->own.list) /* the new ones may be those that it runs with */
         plan_add_detail(o, json_pack("{s:s}", "part", "restart"));
     return exit_code;
 }

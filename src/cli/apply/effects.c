@@ -101,6 +101,11 @@ static void decide_running_groups(struct plan *p)
     }
 }
 
+static bool comes_up(const struct plan_object *r)
+{
+    return !r->is_up && (r->starts || r->retries || r->resumes);
+}
+
 /* Only a line stops something. Without one, a group that is not wanted stays as it is. */
 static void decide_running_members(const struct plan *p, struct plan_object *g)
 {
@@ -124,7 +129,11 @@ static void decide_running_members(const struct plan *p, struct plan_object *g)
     /* Any change may be what a failed resource has needed. */
     const bool retries = declared_run(g) == RUN_ONLINE || plan_touches_group(p, g);
     PLAN_FOREACH(r, g->members)
-    r->retries = retries && r->runs && r->has_failed && !r->starts;
+    {
+        r->retries = retries && r->runs && r->has_failed && !r->starts;
+        for (size_t i = 0; i < r->link_count; i++)
+            r->resumes |= r->runs && !r->is_up && comes_up(r->links[i].provider);
+    }
 }
 
 /* Returns a group or resource that should stay stopped, and that a start in a later group would

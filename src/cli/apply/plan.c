@@ -96,6 +96,13 @@ static int pair_present_group(struct plan *p, const struct configured_group *pre
     return 0;
 }
 
+static bool is_being_removed(const struct plan *p, const char *name)
+{
+    json_auto_t *detail =
+        read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_RESOURCE, name, ClusportPartDetail);
+    return detail && strstr(json_string_value(detail), "no longer configured");
+}
+
 static int pair_wanted_resource(struct plan *p, const struct wanted_object *w)
 {
     const struct configured_resource *r = map_get(p->present.resources_by_name, w->name);
@@ -105,12 +112,23 @@ static int pair_wanted_resource(struct plan *p, const struct wanted_object *w)
         add_plan_object(p, g, w->name, NULL);
         return 0;
     }
+    if (r->group->is_foreign && is_being_removed(p, r->o.name))
+        return cli_fail(p->cli, 0,
+                        "resource '%s' has been deleted, and Pacemaker has yet to stop it; run "
+                        "this again when 'clusport status' no longer lists it",
+                        w->name);
     if (!text_equal(r->type, w->type))
         return cli_fail(p->cli, 0,
                         "resource '%s' exists with the type '%s', not '%s'; a type cannot be "
                         "changed, so delete the resource first, or choose another name",
                         w->name, r->type, w->type);
     const char *old = r->group->o.name;
+    if (!g->present && r->group->is_foreign)
+        return cli_fail(p->cli, 0,
+                        "resource '%s' exists, but its group '%s' does not; if another tool has "
+                        "deleted the group, 'clusport status' says how to restore it; otherwise "
+                        "create it and use `clusport resource move`",
+                        w->name, g->name);
     if (!g->present)
         return cli_fail(p->cli, 0,
                         "resource '%s' exists in group '%s', not in '%s'; rename that group with "

@@ -61,6 +61,8 @@ struct plan_object {
     bool runs;      /* it should run afterwards */
     bool is_barred; /* a line stops it, or a provider that it needs */
     bool starts, stops, retries;
+    bool resumes;         /* it waits for a provider that starts or is tried again */
+    bool is_previewed;    /* a preview restarts it, perhaps only because of a provider */
     bool restarts_itself; /* the service's preview says so */
     bool restarts;        /* for that reason, or with a provider */
     bool is_early;        /* it starts before anything that runs is touched */

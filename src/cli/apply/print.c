@@ -58,10 +58,10 @@ static json_t *list_planned_actions(const struct plan *p)
         bool has_member_action = false;
         PLAN_FOREACH(r, g->members)
         {
-            const char *action = r->stops                  ? "stop"
-                                 : r->restarts             ? "restart"
-                                 : r->starts || r->retries ? "start"
-                                                           : NULL;
+            const char *action = r->stops                                ? "stop"
+                                 : r->restarts                           ? "restart"
+                                 : r->starts || r->retries || r->resumes ? "start"
+                                                                         : NULL;
             if (action)
                 add_planned_action(actions, seen, action, r->name, g->name);
             has_member_action |= action != NULL;
@@ -75,23 +75,43 @@ static json_t *list_planned_actions(const struct plan *p)
     return actions;
 }
 
+/* Lists the resources that do not run as the files say, and that the plan leaves so. */
+static json_t *list_plan_obstacles(const struct plan *p)
+{
+    json_t *all = or_exit(json_array());
+    PLAN_FOREACH(r, p->resources)
+    {
+        const bool stays_down =
+            r->runs && (r->has_failed || !r->is_up) && !r->starts && !r->retries && !r->resumes;
+        if (!r->wanted || !(r->is_unmanaged || stays_down))
+            continue;
+        json_t *entry = plan_object_to_json(r);
+        json_put(entry, "obstacle", json_string(r->is_unmanaged ? "unmanaged" : "down"));
+        json_push(all, entry);
+    }
+    return all;
+}
+
 json_t *plan_to_json(const struct plan *p)
 {
     json_t *plan =
         or_exit(json_pack("{s:i, s:[], s:o, s:[], s:O, s:O, s:[]}", "version", 1, "changes",
                           "actions", list_planned_actions(p), "leftovers", "not_compared",
                           p->not_compared, "kept", p->kept, "other_groups"));
+    json_put(plan, "obstacles", list_plan_obstacles(p));
     PLAN_FOREACH(g, p->groups)
     {
         add_planned_change(p, g, plan);
         PLAN_FOREACH(r, g->members)
         add_planned_change(p, r, plan);
-        if (!g->wanted && !g->is_leftover && strcmp(g->name, CORE_GROUP) != 0)
+        if (!g->wanted && !g->is_leftover && !present_group(g)->is_foreign &&
+            strcmp(g->name, CORE_GROUP) != 0)
             json_push(json_object_get(plan, "other_groups"), json_string(g->name));
     }
     json_put(plan, "differs",
              json_boolean(json_array_size(json_object_get(plan, "changes")) > 0 ||
                           json_array_size(json_object_get(plan, "actions")) > 0 ||
+                          json_array_size(json_object_get(plan, "obstacles")) > 0 ||
                           json_array_size(json_object_get(plan, "leftovers")) > 0));
     return plan;
 }
@@ -115,6 +135,8 @@ static void print_planned_detail(const json_t *detail)
     const char *none = strcmp(part, "owners") == 0 ? "any" : "none";
     if (strcmp(part, "restart") == 0)
         print_plan_line("  runs with earlier properties");
+    else if (strcmp(part, "restore") == 0)
+        print_plan_line("  restore what another tool has deleted or changed: %s", old);
     else if (!*name)
         print_plan_line("  %s: %s -> %s", part, old ? old : none, new ? new : none);
     else if (json_is_set(detail, "hidden"))
@@ -139,6 +161,18 @@ static void print_planned_change(const json_t *c)
         print_planned_detail(detail);
 }
 
+static void print_plan_obstacles(const json_t *plan, const char *obstacle, const char *words,
+                                 const char *remedy)
+{
+    json_auto_t *names = or_exit(json_array());
+    JSON_FOREACH (o, json_object_get(plan, "obstacles"))
+        if (json_has_text(o, "obstacle", obstacle))
+            json_push(names, json_string(json_text_field(o, "name")));
+    _cleanup_free_ char *some = join_some(names, FEW_NAMES);
+    if (json_array_size(names) > 0)
+        print_plan_line("%s: %s; %s", words, some, remedy);
+}
+
 int print_plan_text(const json_t *plan)
 {
     const json_t *others = json_object_get(plan, "other_groups");
@@ -155,6 +189,10 @@ int print_plan_text(const json_t *plan)
     JSON_FOREACH (o, json_object_get(plan, "leftovers"))
         print_plan_line("left over: %s '%s'; --prune deletes it", json_text_field(o, "kind"),
                         json_text_field(o, "name"));
+    print_plan_obstacles(plan, "unmanaged", "not managed, so not kept as the files say",
+                         "end the maintenance, or unset Pacemaker.is-managed");
+    print_plan_obstacles(plan, "down", "not running",
+                         "'clusport status' says why, and `clusport group online` tries again");
     JSON_FOREACH (o, json_object_get(plan, "not_compared"))
         print_plan_line("not compared: %s of '%s', which only administrators can read",
                         json_text_field(o, "property"), json_text_field(o, "name"));

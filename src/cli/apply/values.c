@@ -312,7 +312,11 @@ static void reset_unnamed_values(struct compared_scope *s)
         const struct wanted_value *v = s->named ? map_get(s->named, name) : NULL;
         if (v && !v->is_unset)
             continue;
-        if (!v && (setting->is_secret || setting->has_password)) {
+        if (!s->is_common && strcmp(name, PACEMAKER_ALTERED) == 0) {
+            item_list_append(&s->resets, name);
+            plan_add_detail(
+                s->o, json_pack("{s:s, s:s}", "part", "restore", "old", setting->property.value));
+        } else if (!v && (setting->is_secret || setting->has_password)) {
             if (setting->omission == OMISSION_NONE)
                 note_unchanged_value(c->plan->kept, s, name);
         } else if (setting->omission == OMISSION_WITHHELD) {

@@ -10,7 +10,9 @@
 
 #define SINGLE_NODE "SingleNode" /* private property: the group is limited to one node on purpose */
 #define PACEMAKER_KIND "Pacemaker.kind" /* private property */
-#define CORE_GROUP "Cluster Group"      /* is created with the cluster, and usually stays empty */
+/* This one names what another tool has taken from the CIB. Its removal restores that. */
+#define PACEMAKER_ALTERED "Pacemaker.altered"
+#define CORE_GROUP "Cluster Group" /* is created with the cluster, and usually stays empty */
 
 /* Returns "clone", "group" and so on, malloc'ed, if Pacemaker's own tools have configured the
  * group; otherwise NULL. `group` is a name or an id. */

@@ -145,7 +145,7 @@ class Files(Machine):
         self.do("group create other")
         lines, before = [GROUP, self.app("db", more="RestartPeriod=1m")], self.revision()
         usual = str(self.field("resource", "db", "common")["RestartPeriod"])
-        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "kept": [], "other_groups": ["other"],
+        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "kept": [], "obstacles": [], "other_groups": ["other"],
                 "leftovers": [{"kind": "resource", "name": "old", "group": "web"}],
                 "actions": [{"action": "restart", "resource": "db", "group": "web"}],
                 "changes": [{"kind": "resource", "name": "db", "group": "web", "change": "update", "details": [
@@ -188,7 +188,15 @@ class Files(Machine):
     def test_a_stored_property_gets_its_restart(self):
         self.apply(0, [GROUP, self.app("db"), ONLINE])
         self.done("resource", "set", "db", "StopSignal=INT")
+        self.assertNotIn("earlier properties", self.apply(3, [GROUP, self.app("db")], "--dry-run"))
+        self.assertIn("earlier properties", self.apply(3, [GROUP, self.app("db", more="StopSignal=INT")], "--dry-run"))
         self.change([GROUP, self.app("db", more="StopSignal=INT")], ["db 1"])
+
+    def test_a_failed_resource_is_a_difference(self):
+        lines = [GROUP, self.app("db", "broken", "RestartAction=0")]
+        self.apply(3, [*lines, ONLINE])
+        self.assertEqual(self.plan(3, lines, "--dry-run")["obstacles"],
+                         [{"kind": "resource", "name": "db", "group": "web", "obstacle": "down"}])
 
     def test_groups_start_in_order_and_a_stopped_one_is_not_taken_along(self):
         base = ["clusport group create base", self.app("db", group="base")]
