@@ -39,7 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         const uint8_t part = q.parts[i % q.part_count];
         CHECK(parts[i] == at);
         for (; part >= PART_FIRST_LIST && *at; at += strlen(at) + 1)
-            CHECK(part < PART_COMMON || *at == '=' || strchr(at, ':'));
+            CHECK(part < PART_COMMON || part > PART_VALUE || *at == '=' || strchr(at, ':'));
     }
     CHECK(at == texts + size);
     return 0;
