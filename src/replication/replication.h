@@ -69,6 +69,7 @@ struct replication_call {
 struct replication_peer {
     bool is_in_corosync; /* with or without its service */
     bool has_vote;       /* its journal has one, so it has run the service */
+    uint64_t owes_usec;  /* the age of the oldest call that still awaits its answer, or 0 */
 };
 
 struct replication_host {

@@ -623,6 +623,10 @@ class NodeDown(SharedDisks):
         self.inside("node3", "kill", "-STOP", service)
         # The adapter kills a service that hangs for long.
         self.addCleanup(self.inside, "node3", "kill", "-CONT", service, check=False)
+        # The preview waits for node3. The request does not, but still hears the other nodes.
+        release = self.hold("node1", "/run/calm.dev", "os.O_RDWR")
+        self.assertIn("open for writing", self.refused("node1", "node", "drain", "node1"))
+        release()
         self.clusport("node1", "node", "drain", "node1", "--wait")
         self.assertEqual(self.hosts("/run/calm"), ["node2"])
 

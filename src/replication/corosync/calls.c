@@ -84,6 +84,16 @@ uint32_t calls_ask(struct calls *c, uint32_t node, const void *question, size_t 
     return ERR_SUCCESS;
 }
 
+uint64_t calls_oldest_usec(const struct calls *c, uint32_t node)
+{
+    uint64_t now;
+    sd_event_now(c->options.loop, CLOCK_MONOTONIC, &now);
+    for (const struct replication_call *q = c->first; q; q = q->next)
+        if (q->node == node)
+            return now + CALL_TIMEOUT_USEC - q->end_usec;
+    return 0;
+}
+
 static void take_call_answer(struct calls *c, uint32_t node, struct reader *in)
 {
     const uint32_t token = reader_u32(in), code = reader_u32(in);

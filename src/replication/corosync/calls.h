@@ -26,6 +26,8 @@ void calls_destroy(struct calls *c); /* ends the waiting calls; accepts NULL */
 uint32_t calls_ask(struct calls *c, uint32_t node, const void *question, size_t size,
                    struct replication_call *q);
 void calls_reply(struct calls *c, uint64_t number, uint32_t code, const void *answer, size_t size);
+/* Returns the age of the oldest call that waits for this node, or 0. */
+uint64_t calls_oldest_usec(const struct calls *c, uint32_t node);
 
 /* Sets the members, and ends the calls to nodes that have left. */
 void calls_members(struct calls *c, uint32_t self, const uint32_t *nodes, size_t count);

@@ -131,7 +131,8 @@ struct replication_peer membership_find_peer(const struct replication *r, uint32
     const struct corosync_replication *c = corosync_of(r);
     const struct membership *m = &c->membership;
     struct replication_peer peer = {.is_in_corosync =
-                                        group_lists_node(m->ring, m->ring_count, node)};
+                                        group_lists_node(m->ring, m->ring_count, node),
+                                    .owes_usec = c->calls ? calls_oldest_usec(c->calls, node) : 0};
     struct replica_info info = {0};
     if (c->replica)
         replica_get_info(c->replica, &info);

@@ -2,6 +2,7 @@
 #include "service/ops/disk_claims.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/json_text.h"
@@ -182,6 +183,10 @@ static void ask_node_about_claims(struct survey *s, const struct disk_claims *al
     if (json_object_size(names) == 0 && q->code == IDENTIFY_DISKS)
         return;
     survey_note_result(s, json_object_set_new(q->answers, n->o.name, json_integer(ERR_TIMEOUT)));
+    const uint32_t id = (uint32_t)strtoul(n->o.id, NULL, 10);
+    if (s->patience_usec &&
+        pipeline_find_peer(s->service->pipeline, id).owes_usec >= s->patience_usec)
+        return;
     if (!names || json_text_append(names, &text) < 0 || buffer_append(&text, "", 1) < 0)
         s->lacks_memory = true;
     else

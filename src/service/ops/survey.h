@@ -51,6 +51,8 @@ struct survey {
     json_t *silent;  /* {NODE: Win32 code}, for the nodes that have not described themselves */
     /* paths in the parameters of SBD's fence agents; NULL without such an agent */
     json_t *fence_devices;
+    /* If not 0, a node that has owed an answer for this long is not asked for its mounts. */
+    uint64_t patience_usec;
     sd_event_source *timeout;
     size_t references;
     bool is_reported, lacks_memory;

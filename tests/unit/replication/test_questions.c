@@ -100,6 +100,20 @@ static void test_each_question_has_ten_seconds(void **state)
     assert_int_equal(the.asked[2].code, ERR_TIMEOUT);
 }
 
+static void test_age_of_the_oldest_question(void **state)
+{
+    (void)state;
+    for (uint32_t i = 0; i < 3; i++) {
+        assert_int_equal(ask(i, i ? 2 : 3), 0);
+        clock_run_ms(2000);
+    }
+    assert_int_equal(calls_oldest_usec(the.calls, 1), 0);
+    assert_int_equal(calls_oldest_usec(the.calls, 2), 4000000);
+    assert_int_equal(calls_oldest_usec(the.calls, 3), 6000000);
+    clock_run_ms(4000);
+    assert_int_equal(calls_oldest_usec(the.calls, 3), 0);
+}
+
 static void test_without_memory(void **state)
 {
     (void)state;
@@ -136,8 +150,8 @@ static int tear_down(void **state)
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-    const struct CMUnitTest tests[] = {CASE(test_question_and_answer),
-                                       CASE(test_each_question_has_ten_seconds),
-                                       CASE(test_without_memory)};
+    const struct CMUnitTest tests[] = {
+        CASE(test_question_and_answer), CASE(test_each_question_has_ten_seconds),
+        CASE(test_age_of_the_oldest_question), CASE(test_without_memory)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
