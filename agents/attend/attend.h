@@ -3,7 +3,6 @@
 #define ATTEND_ATTEND_H
 
 #include <poll.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/types.h>

@@ -4,7 +4,6 @@
 
 #include <libmount.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -3,7 +3,6 @@
 #define AGENT_ADDRESS_H
 
 #include <ifaddrs.h>
-#include <stdbool.h>
 
 /* Relates the address of a resource to the links of this machine, as getifaddrs() lists them. An
  * IPv6 address can be written in several ways, and a mask may follow an address. */

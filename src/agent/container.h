@@ -2,7 +2,6 @@
 #ifndef AGENT_CONTAINER_H
 #define AGENT_CONTAINER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A container is a machine. Its start is a boot, although the kernel's boot id stays, and all its

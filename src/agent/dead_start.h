@@ -2,7 +2,6 @@
 #ifndef AGENT_DEAD_START_H
 #define AGENT_DEAD_START_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 #include <systemd/sd-event.h>
 

@@ -3,7 +3,6 @@
 #define AGENT_DEFINITION_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "change/property_list.h"

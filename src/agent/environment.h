@@ -2,7 +2,6 @@
 #ifndef AGENT_ENVIRONMENT_H
 #define AGENT_ENVIRONMENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/macro.h"

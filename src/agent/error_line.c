@@ -2,7 +2,6 @@
 #include "agent/error_line.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

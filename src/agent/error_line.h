@@ -2,7 +2,6 @@
 #ifndef AGENT_ERROR_LINE_H
 #define AGENT_ERROR_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Finds the line in a program's output that says what went wrong. This is the last line, except for

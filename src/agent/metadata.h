@@ -2,7 +2,6 @@
 #ifndef AGENT_METADATA_H
 #define AGENT_METADATA_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "agent/definition.h"

@@ -2,7 +2,6 @@
 #ifndef AGENT_ORPHAN_H
 #define AGENT_ORPHAN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 #include <systemd/sd-event.h>

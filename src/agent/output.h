@@ -2,7 +2,6 @@
 #ifndef AGENT_OUTPUT_H
 #define AGENT_OUTPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef AGENT_PREREQUISITE_H
 #define AGENT_PREREQUISITE_H
 
-#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 #include "agent/definition.h"

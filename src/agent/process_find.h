@@ -2,7 +2,6 @@
 #ifndef AGENT_PROCESS_FIND_H
 #define AGENT_PROCESS_FIND_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 #ifndef AGENT_PROCESS_TABLE_H
 #define AGENT_PROCESS_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

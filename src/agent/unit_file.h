@@ -2,8 +2,6 @@
 #ifndef AGENT_UNIT_FILE_H
 #define AGENT_UNIT_FILE_H
 
-#include <stdbool.h>
-
 /* Finds the files of units, without asking systemd. */
 
 bool unit_name_is_valid(const char *name); /* check it before it becomes part of a path */

@@ -2,7 +2,6 @@
 #ifndef AGENT_UNIT_STATE_H
 #define AGENT_UNIT_STATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 

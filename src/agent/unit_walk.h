@@ -3,7 +3,6 @@
 #define AGENT_UNIT_WALK_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <systemd/sd-bus.h>
 
 /* Reads properties of a unit and of the units that it is linked to, without blocking. The result is

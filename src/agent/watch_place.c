@@ -6,7 +6,6 @@
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
 #include <mntent.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>

@@ -2,7 +2,6 @@
 #ifndef AGENT_WATCH_PLACE_H
 #define AGENT_WATCH_PLACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
 

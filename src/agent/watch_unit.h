@@ -2,7 +2,6 @@
 #ifndef AGENT_WATCH_UNIT_H
 #define AGENT_WATCH_UNIT_H
 
-#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 #include "agent/watch.h"

@@ -2,7 +2,6 @@
 #ifndef BASE_ARRAY_H
 #define BASE_ARRAY_H
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "base/macro.h"

@@ -2,7 +2,6 @@
 #include "base/base64.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/macro.h"

@@ -3,7 +3,6 @@
 #define BASE_BUFFER_H
 
 #include <endian.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

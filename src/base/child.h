@@ -3,7 +3,6 @@
 #define BASE_CHILD_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Child processes, and the orphans that they leave.

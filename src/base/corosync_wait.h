@@ -2,7 +2,6 @@
 #ifndef BASE_COROSYNC_WAIT_H
 #define BASE_COROSYNC_WAIT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A time in which Corosync delivers nothing, not even this node's own messages, because it waits

@@ -3,7 +3,6 @@
 #define BASE_DEVICE_NAME_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /* Reads the parameter Device of a disk, so that the service guards what the agent mounts. */
 

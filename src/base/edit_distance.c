@@ -2,7 +2,6 @@
 #include "base/edit_distance.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 static bool is_same_letter(char a, char b)

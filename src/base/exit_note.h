@@ -2,8 +2,6 @@
 #ifndef BASE_EXIT_NOTE_H
 #define BASE_EXIT_NOTE_H
 
-#include <stdbool.h>
-
 #include "base/failure.h"
 
 /* An agent gives its reason only as text, so these functions have to read its words. */

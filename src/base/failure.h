@@ -2,7 +2,6 @@
 #ifndef BASE_FAILURE_H
 #define BASE_FAILURE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The facts of a resource's failure, for programs. The sentence for people travels beside them. The

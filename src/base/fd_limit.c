@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/fd_limit.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/resource.h>
 

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 
 /* A handle, from the highest bit: 24 bits generation (from 1), 16 bits kind, 24 bits slot. The last
  * slot number is never used, so no handle is all ones, as INVALID_HANDLE_VALUE is. A slot whose

@@ -2,7 +2,6 @@
 #include "base/json_text.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 

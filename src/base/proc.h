@@ -3,7 +3,6 @@
 #define BASE_PROC_H
 
 #include <dirent.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

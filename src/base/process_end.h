@@ -3,7 +3,6 @@
 #define BASE_PROCESS_END_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Tells how a process has ended that is no child. An *end* is PROCESS_END_UNKNOWN, or a status as

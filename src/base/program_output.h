@@ -2,7 +2,6 @@
 #ifndef BASE_PROGRAM_OUTPUT_H
 #define BASE_PROGRAM_OUTPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 #ifndef BASE_QUOTA_H
 #define BASE_QUOTA_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A limit on a resource, and the amount in use. Quotas form a tree: the amount of a process also

@@ -2,8 +2,6 @@
 #ifndef BASE_SECRET_NAME_H
 #define BASE_SECRET_NAME_H
 
-#include <stdbool.h>
-
 /* Returns whether a property or registry value has a name like a password's. Accepts NULL. */
 bool name_is_secret(const char *name);
 /* Returns whether a property or parameter of a resource is a command line. Readers do not get one,

@@ -2,7 +2,6 @@
 #ifndef BASE_SECRET_VALUE_H
 #define BASE_SECRET_VALUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* This replaces a password. A shorter password gets only as many stars as it has bytes. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/signals.h"
 
-#include <stdbool.h>
 #include <strings.h>
 #include <unistd.h>
 

@@ -2,7 +2,6 @@
 #ifndef BASE_SILENCE_H
 #define BASE_SILENCE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 #ifndef BASE_UNIT_NOTE_H
 #define BASE_UNIT_NOTE_H
 
-#include <stdbool.h>
 #include <string.h>
 
 /* These words begin the note of an online resource whose crash would go unnoticed. Clients get the

@@ -2,7 +2,6 @@
 #ifndef BASE_WORKER_H
 #define BASE_WORKER_H
 
-#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 /* Runs jobs that block on the disk on threads. Jobs begin in the order in which they were

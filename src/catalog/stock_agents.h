@@ -2,8 +2,6 @@
 #ifndef CATALOG_STOCK_AGENTS_H
 #define CATALOG_STOCK_AGENTS_H
 
-#include <stdbool.h>
-
 /* Lists what ClusPort knows about common agents beyond their metadata. Each agent also works
  * without an entry. */
 

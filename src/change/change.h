@@ -2,7 +2,6 @@
 #ifndef CHANGE_CHANGE_H
 #define CHANGE_CHANGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #include "change/control_translate.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/text.h"

@@ -2,7 +2,6 @@
 #ifndef CHANGE_PROPERTY_LIST_H
 #define CHANGE_PROPERTY_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef CHANGE_SELECTION_H
 #define CHANGE_SELECTION_H
 
-#include <stdbool.h>
-
 #include "base/buffer.h"
 #include "base/map.h"
 #include "change/change.h"

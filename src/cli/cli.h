@@ -2,8 +2,6 @@
 #ifndef CLI_CLI_H
 #define CLI_CLI_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 
 /* The command line is a table of subcommands, each in its own file, and uses only the public API.

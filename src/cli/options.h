@@ -2,8 +2,6 @@
 #ifndef CLI_OPTIONS_H
 #define CLI_OPTIONS_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 
 #include "cli/cli.h"

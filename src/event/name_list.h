@@ -2,7 +2,6 @@
 #ifndef EVENT_NAME_LIST_H
 #define EVENT_NAME_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A list of the names that objects had at one time, by their ids. It never changes, so that the

@@ -3,7 +3,6 @@
 #define FEED_FEED_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

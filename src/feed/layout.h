@@ -3,7 +3,6 @@
 #define FEED_LAYOUT_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

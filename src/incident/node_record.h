@@ -2,8 +2,6 @@
 #ifndef INCIDENT_NODE_RECORD_H
 #define INCIDENT_NODE_RECORD_H
 
-#include <stdbool.h>
-
 #include "base/buffer.h"
 
 /* The record that a node keeps of itself: its last facts, also those of earlier boots. Times are

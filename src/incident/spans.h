@@ -2,7 +2,6 @@
 #ifndef INCIDENT_SPANS_H
 #define INCIDENT_SPANS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

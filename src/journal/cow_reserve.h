@@ -2,8 +2,6 @@
 #ifndef JOURNAL_COW_RESERVE_H
 #define JOURNAL_COW_RESERVE_H
 
-#include <stdbool.h>
-
 /* On a copy-on-write file system a journal needs new blocks also for what it overwrites, so the
  * blocks that its files have do not help it on a full disk. Such a disk also gets a file of random
  * bytes in the folder `<journal>-spare`. The journal frees its blocks piece by piece when a commit

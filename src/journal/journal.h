@@ -2,7 +2,6 @@
 #ifndef JOURNAL_JOURNAL_H
 #define JOURNAL_JOURNAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 #ifndef JOURNAL_LOG_INDEX_H
 #define JOURNAL_LOG_INDEX_H
 
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* SQLite keeps an index of its log in shared memory, the file -shm. When a process writes to a

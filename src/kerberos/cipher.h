@@ -3,7 +3,6 @@
 #define KERBEROS_CIPHER_H
 
 #include <gssapi/gssapi_ext.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Our own library's fragments are sealed with ChaCha20-Poly1305 (RFC 8439), under keys from the

@@ -2,7 +2,6 @@
 #ifndef LIB_ADDRESSES_H
 #define LIB_ADDRESSES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

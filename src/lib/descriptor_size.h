@@ -2,7 +2,6 @@
 #ifndef LIB_DESCRIPTOR_SIZE_H
 #define LIB_DESCRIPTOR_SIZE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Computes the size of a self-relative security descriptor ([MS-DTYP] 2.4.6) from the offsets and

@@ -2,7 +2,6 @@
 #ifndef LIB_SESSION_H
 #define LIB_SESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/buffer.h"

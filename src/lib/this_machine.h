@@ -2,8 +2,6 @@
 #ifndef LIB_THIS_MACHINE_H
 #define LIB_THIS_MACHINE_H
 
-#include <stdbool.h>
-
 /* Returns whether the name or address means this machine. NULL and "" do. */
 bool is_this_machine(const char *name);
 

@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_ADAPTER_H
 #define PACEMAKER_ADAPTER_ADAPTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/macro.h" /* before GLib, which replaces MIN and MAX */

@@ -2,7 +2,6 @@
 #ifndef PORT_PORT_H
 #define PORT_PORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/buffer.h"

@@ -2,7 +2,6 @@
 #ifndef PORT_PORT_TABLE_H
 #define PORT_PORT_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -2,7 +2,6 @@
 #ifndef REMOTE_LOG_LIMIT_H
 #define REMOTE_LOG_LIMIT_H
 
-#include <stdbool.h>
 #include <time.h>
 
 #include "base/log.h"

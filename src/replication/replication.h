@@ -3,7 +3,6 @@
 #define REPLICATION_REPLICATION_H
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
 

@@ -2,7 +2,6 @@
 #ifndef RPC_PRINCIPAL_H
 #define RPC_PRINCIPAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,6 @@
 #ifndef RPC_RPC_H
 #define RPC_RPC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <time.h>

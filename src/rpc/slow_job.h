@@ -3,7 +3,6 @@
 #define RPC_SLOW_JOB_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A call that may wait for longer than its caller, and cannot be cancelled, such as a question to

@@ -2,7 +2,6 @@
 #include "service/container_warning.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/macro.h"

@@ -3,7 +3,6 @@
 #define SERVICE_OPTIONS_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "service/access.h"

@@ -2,7 +2,6 @@
 #ifndef SERVICE_PIPELINE_H
 #define SERVICE_PIPELINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
 

@@ -2,7 +2,6 @@
 #ifndef SERVICE_SECURITY_DESCRIPTOR_H
 #define SERVICE_SECURITY_DESCRIPTOR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/buffer.h"

@@ -2,8 +2,6 @@
 #ifndef SERVICE_SET_ASIDE_H
 #define SERVICE_SET_ASIDE_H
 
-#include <stdbool.h>
-
 /* A journal is never deleted. It stays in the state folder, under a name with the current time. */
 
 #define ASIDE_SOUND "set-aside"

@@ -2,7 +2,6 @@
 #ifndef SERVICE_SHUTDOWN_H
 #define SERVICE_SHUTDOWN_H
 
-#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 /* A stop of the service and a shutdown of the machine both arrive as SIGTERM. systemd knows

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <dlfcn.h>
-#include <stdbool.h>
 
 #include "windows.h"
 #include "windows/last_error.h"

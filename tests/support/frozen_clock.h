@@ -2,7 +2,6 @@
 #ifndef TESTS_SUPPORT_FROZEN_CLOCK_H
 #define TESTS_SUPPORT_FROZEN_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
 

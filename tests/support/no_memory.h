@@ -2,8 +2,6 @@
 #ifndef TESTS_SUPPORT_NO_MEMORY_H
 #define TESTS_SUPPORT_NO_MEMORY_H
 
-#include <stdbool.h>
-
 /* Makes an allocation of the linked modules fail, also under a sanitizer. The test depends on no_memory_dep, and has one
  * thread. Allocations within other libraries never fail: tests/system/faults/ tries those, in whole programs. */
 

@@ -2,7 +2,6 @@
 #ifndef TESTS_SUPPORT_ROUNDS_H
 #define TESTS_SUPPORT_ROUNDS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A test with two sizes: the usual one of `make check-all`, and that of `make long-run`, which runs the

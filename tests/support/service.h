@@ -2,7 +2,6 @@
 #ifndef TESTS_SUPPORT_SERVICE_H
 #define TESTS_SUPPORT_SERVICE_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* A real clusportd of the test's own, in a scratch folder. Any failure prints the service's log and

@@ -2,8 +2,6 @@
 #ifndef CLI_CHECK_WAIT_H
 #define CLI_CHECK_WAIT_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 #include <jansson.h>
 

@@ -2,8 +2,6 @@
 #ifndef CLI_EVENTS_ACTOR_H
 #define CLI_EVENTS_ACTOR_H
 
-#include <stdbool.h>
-
 #include <clusport.h>
 
 #include "cli/cli.h"

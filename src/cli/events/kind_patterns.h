@@ -2,8 +2,6 @@
 #ifndef CLI_EVENTS_KIND_PATTERNS_H
 #define CLI_EVENTS_KIND_PATTERNS_H
 
-#include <stdbool.h>
-
 /* These functions validate the kinds of events that a user asks for. */
 
 /* Returns whether every name or pattern in the comma-separated list matches a kind of event. */

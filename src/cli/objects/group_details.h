@@ -2,8 +2,6 @@
 #ifndef CLI_OBJECTS_GROUP_DETAILS_H
 #define CLI_OBJECTS_GROUP_DETAILS_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 
 #include "cli/objects/property_scope.h"

@@ -2,7 +2,6 @@
 #ifndef CLI_OBJECTS_PARTS_H
 #define CLI_OBJECTS_PARTS_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include <clusport.h>

@@ -2,8 +2,6 @@
 #ifndef CLI_OBJECTS_PROPERTY_SCOPE_H
 #define CLI_OBJECTS_PROPERTY_SCOPE_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 #include <jansson.h>
 

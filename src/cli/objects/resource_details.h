@@ -2,8 +2,6 @@
 #ifndef CLI_OBJECTS_RESOURCE_DETAILS_H
 #define CLI_OBJECTS_RESOURCE_DETAILS_H
 
-#include <stdbool.h>
-
 #include <jansson.h>
 
 #include "cli/objects/object.h"

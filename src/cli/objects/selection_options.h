@@ -2,8 +2,6 @@
 #ifndef CLI_OBJECTS_SELECTION_OPTIONS_H
 #define CLI_OBJECTS_SELECTION_OPTIONS_H
 
-#include <stdbool.h>
-
 #include <clusport.h>
 
 #include "cli/options.h"

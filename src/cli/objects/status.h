@@ -2,7 +2,6 @@
 #ifndef CLI_OBJECTS_STATUS_H
 #define CLI_OBJECTS_STATUS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -2,8 +2,6 @@
 #ifndef CLI_OBJECTS_TYPE_DEFINITION_H
 #define CLI_OBJECTS_TYPE_DEFINITION_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 #include <jansson.h>
 

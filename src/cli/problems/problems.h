@@ -2,7 +2,6 @@
 #ifndef CLI_PROBLEMS_PROBLEMS_H
 #define CLI_PROBLEMS_PROBLEMS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <jansson.h>

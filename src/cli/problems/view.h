@@ -2,7 +2,6 @@
 #ifndef CLI_PROBLEMS_VIEW_H
 #define CLI_PROBLEMS_VIEW_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/incident_cause.h"

@@ -2,7 +2,6 @@
 #ifndef CLI_REQUESTS_DEADLINE_H
 #define CLI_REQUESTS_DEADLINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <clusapi.h>

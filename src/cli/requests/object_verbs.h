@@ -2,8 +2,6 @@
 #ifndef CLI_REQUESTS_OBJECT_VERBS_H
 #define CLI_REQUESTS_OBJECT_VERBS_H
 
-#include <stdbool.h>
-
 #include "cli/cli.h"
 #include "cli/objects/object.h"
 

@@ -2,8 +2,6 @@
 #ifndef CLI_REQUESTS_REASONS_H
 #define CLI_REQUESTS_REASONS_H
 
-#include <stdbool.h>
-
 #include "cli/cli.h"
 #include "cli/objects/object.h"
 

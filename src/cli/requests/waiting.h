@@ -2,8 +2,6 @@
 #ifndef CLI_REQUESTS_WAITING_H
 #define CLI_REQUESTS_WAITING_H
 
-#include <stdbool.h>
-
 #include <clusport.h>
 
 #include "cli/cli.h"

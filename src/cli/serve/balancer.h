@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_BALANCER_H
 #define CLI_SERVE_BALANCER_H
 
-#include <stdbool.h>
-
 #include "cli/cli.h"
 #include "cli/serve/mhd.h"
 

@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_CONNECTIONS_H
 #define CLI_SERVE_CONNECTIONS_H
 
-#include <stdbool.h>
-
 /* These functions keep clients that send no request from using up the connection slots. Any thread
  * may call them. */
 

@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_LOCAL_GROUP_H
 #define CLI_SERVE_LOCAL_GROUP_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 
 struct group_question {

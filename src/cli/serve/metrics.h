@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_METRICS_H
 #define CLI_SERVE_METRICS_H
 
-#include <stdbool.h>
-
 #include "cli/cli.h"
 
 /* Starts a thread that counts the cluster's events until the descriptor `end` is readable. Returns

@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_METRICS_FORMAT_H
 #define CLI_SERVE_METRICS_FORMAT_H
 
-#include <stdbool.h>
-
 #include "base/buffer.h"
 #include "cli/objects/status.h"
 

@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_PASSWORD_FILE_H
 #define CLI_SERVE_PASSWORD_FILE_H
 
-#include <stdbool.h>
-
 /* These functions read the USER:HASH lines of a password file, and report the lines that cannot be
  * used to log in. */
 

@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_PASSWORDS_H
 #define CLI_SERVE_PASSWORDS_H
 
-#include <stdbool.h>
-
 /* These functions check HTTP's basic authentication against a file with lines USER:HASH. */
 
 enum login_result {

@@ -2,7 +2,6 @@
 #ifndef CLI_SERVE_QUERY_H
 #define CLI_SERVE_QUERY_H
 
-#include <stdbool.h>
 #include <time.h>
 
 #include "cli/options.h"

@@ -2,7 +2,6 @@
 #ifndef CLI_SERVE_REBINDING_H
 #define CLI_SERVE_REBINDING_H
 
-#include <stdbool.h>
 #include <sys/socket.h>
 
 bool is_loopback_address(const struct sockaddr_storage *address);

@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_ROUTES_H
 #define CLI_SERVE_ROUTES_H
 
-#include <stdbool.h>
-
 #include "cli/serve/mhd.h"
 
 #define MAX_REQUEST_SIZE (32 << 10)

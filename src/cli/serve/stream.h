@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_STREAM_H
 #define CLI_SERVE_STREAM_H
 
-#include <stdbool.h>
-
 #include <clusport.h>
 
 #include "cli/serve/mhd.h"

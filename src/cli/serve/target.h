@@ -2,8 +2,6 @@
 #ifndef CLI_SERVE_TARGET_H
 #define CLI_SERVE_TARGET_H
 
-#include <stdbool.h>
-
 #include "cli/serve/mhd.h"
 
 /* The resource that a request asks for, by the rules of RFC 9112. */

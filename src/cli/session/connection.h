@@ -2,8 +2,6 @@
 #ifndef CLI_SESSION_CONNECTION_H
 #define CLI_SESSION_CONNECTION_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 
 #include "cli/cli.h"

@@ -2,7 +2,6 @@
 #ifndef CLI_SESSION_FROM_H
 #define CLI_SESSION_FROM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <clusport.h>

@@ -2,8 +2,6 @@
 #ifndef CLI_SESSION_HOST_H
 #define CLI_SESSION_HOST_H
 
-#include <stdbool.h>
-
 #include "cli/cli.h"
 
 bool cli_has_several_hosts(const struct cli *cli);

@@ -3,7 +3,6 @@
 #define CLI_SESSION_OUTAGES_H
 
 #include <pthread.h>
-#include <stdbool.h>
 
 #include <clusapi.h>
 

@@ -2,7 +2,6 @@
 #ifndef CLI_SESSION_RECONSTRUCTION_H
 #define CLI_SESSION_RECONSTRUCTION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <jansson.h>

@@ -2,8 +2,6 @@
 #ifndef CLI_TEXT_DIAGNOSTICS_H
 #define CLI_TEXT_DIAGNOSTICS_H
 
-#include <stdbool.h>
-
 #include <clusapi.h>
 
 #include "cli/cli.h"

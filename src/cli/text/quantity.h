@@ -2,7 +2,6 @@
 #ifndef CLI_TEXT_QUANTITY_H
 #define CLI_TEXT_QUANTITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <clusapi.h>

@@ -3,7 +3,6 @@
 #define CLI_TEXT_TEXT_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef CLI_TEXT_TIMES_H
 #define CLI_TEXT_TIMES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/text/unbroken.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/macro.h"

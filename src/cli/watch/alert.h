@@ -2,8 +2,6 @@
 #ifndef CLI_WATCH_ALERT_H
 #define CLI_WATCH_ALERT_H
 
-#include <stdbool.h>
-
 #include <jansson.h>
 
 /* These functions set the variables that agents for Pacemaker's alerts expect. */

@@ -2,8 +2,6 @@
 #ifndef CLI_WATCH_BATCH_H
 #define CLI_WATCH_BATCH_H
 
-#include <stdbool.h>
-
 #include <clusport.h>
 
 #include "base/buffer.h"

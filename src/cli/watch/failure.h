@@ -2,8 +2,6 @@
 #ifndef CLI_WATCH_FAILURE_H
 #define CLI_WATCH_FAILURE_H
 
-#include <stdbool.h>
-
 #include <jansson.h>
 
 /* A failed operation, in the terms of Pacemaker's alerts. */

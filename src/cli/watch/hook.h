@@ -2,8 +2,6 @@
 #ifndef CLI_WATCH_HOOK_H
 #define CLI_WATCH_HOOK_H
 
-#include <stdbool.h>
-
 #include <clusport.h>
 
 #include "cli/cli.h"

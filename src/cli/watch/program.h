@@ -2,8 +2,6 @@
 #ifndef CLI_WATCH_PROGRAM_H
 #define CLI_WATCH_PROGRAM_H
 
-#include <stdbool.h>
-
 /* Returns whether the first program in a shell command, or its interpreter, is missing or not
  * executable. The exit codes 126 and 127 do not prove that, because a script also exits with them
  * when it calls a missing tool. Returns false if the program cannot be determined without running

@@ -2,7 +2,6 @@
 #ifndef CLI_WHY_LOOKUP_H
 #define CLI_WHY_LOOKUP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <clusapi.h>

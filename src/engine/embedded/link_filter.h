@@ -2,7 +2,6 @@
 #ifndef ENGINE_EMBEDDED_LINK_FILTER_H
 #define ENGINE_EMBEDDED_LINK_FILTER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Decides which links of the kernel are networks of the cluster. If the administrator has given

@@ -4,7 +4,6 @@
 
 #include <krb5.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define KERBEROS_STATUS_SIZE 256

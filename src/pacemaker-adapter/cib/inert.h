@@ -2,8 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_CIB_INERT_H
 #define PACEMAKER_ADAPTER_CIB_INERT_H
 
-#include <stdbool.h>
-
 #include <libxml/tree.h>
 
 /* Recognizes changes that can be ignored. Some agents write a node attribute in every monitor

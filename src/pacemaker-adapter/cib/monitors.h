@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_CIB_MONITORS_H
 #define PACEMAKER_ADAPTER_CIB_MONITORS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <libxml/tree.h>

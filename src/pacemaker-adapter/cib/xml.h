@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_CIB_XML_H
 #define PACEMAKER_ADAPTER_CIB_XML_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_IO_EXECUTOR_H
 #define PACEMAKER_ADAPTER_IO_EXECUTOR_H
 
-#include <stdbool.h>
-
 /* Listens to Pacemaker's executor on this node, which runs the agents. It knows the fate of a
  * recurring monitor before the CIB does. Above all, it announces that a monitor is cancelled before
  * it runs the stop that follows.

@@ -3,7 +3,6 @@
 #define PACEMAKER_ADAPTER_IO_OUTPUT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Writes lines of JSON to standard output. They wait in memory while the service is slow. */
 struct report_output;

@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_IO_RECOVERY_H
 #define PACEMAKER_ADAPTER_IO_RECOVERY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The two steps of an immediate recovery. Each is one run of crm_resource, with options that

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/properties/stored_text.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "pacemaker-adapter/cib/xml.h" /* before GLib, which replaces MIN and MAX */

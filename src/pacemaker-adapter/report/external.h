@@ -3,7 +3,6 @@
 #define PACEMAKER_ADAPTER_REPORT_EXTERNAL_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "base/cluster_timing.h"
 #include "pacemaker-adapter/cib/state.h"

@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_REQUEST_REQUEST_VERDICT_H
 #define PACEMAKER_ADAPTER_REQUEST_REQUEST_VERDICT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Judges from the snapshot whether Pacemaker has done what a request asked. Nothing here changes

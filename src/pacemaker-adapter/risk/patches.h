@@ -3,7 +3,6 @@
 #define PACEMAKER_ADAPTER_RISK_PATCHES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <libxml/tree.h>

@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_RISK_VOTES_H
 #define PACEMAKER_ADAPTER_RISK_VOTES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Tells whether the cluster keeps its quorum when a node is lost, by the rules of votequorum(5). */

@@ -2,8 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_SCHEDULER_TRANSITION_H
 #define PACEMAKER_ADAPTER_SCHEDULER_TRANSITION_H
 
-#include <stdbool.h>
-
 #include "base/macro.h" /* before GLib, which replaces MIN and MAX */
 
 #include <glib.h>

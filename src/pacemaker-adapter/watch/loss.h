@@ -2,7 +2,6 @@
 #ifndef PACEMAKER_ADAPTER_WATCH_LOSS_H
 #define PACEMAKER_ADAPTER_WATCH_LOSS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Handles a loss: the service has seen that something a running resource relies on, such as its

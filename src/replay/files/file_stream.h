@@ -2,7 +2,6 @@
 #ifndef REPLAY_FILES_FILE_STREAM_H
 #define REPLAY_FILES_FILE_STREAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <archive.h>

@@ -2,7 +2,6 @@
 #ifndef REPLAY_FILES_FILES_H
 #define REPLAY_FILES_FILES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef REPLAY_FILES_SAVED_TEXT_H
 #define REPLAY_FILES_SAVED_TEXT_H
 
-#include <stdbool.h>
-
 #include <glib.h>
 
 /* Finds a CIB in a text as people save it: in any usual encoding, and with other lines around

@@ -2,8 +2,6 @@
 #ifndef REPLAY_LOGS_LINE_H
 #define REPLAY_LOGS_LINE_H
 
-#include <stdbool.h>
-
 /* Splits a line of pacemaker.log, corosync.log, syslog or the journal into its fields. */
 
 #define DAY_S 86400

@@ -2,8 +2,6 @@
 #ifndef REPLICATION_COROSYNC_BACKLOG_H
 #define REPLICATION_COROSYNC_BACKLOG_H
 
-#include <stdbool.h>
-
 #include "replication/corosync/group.h"
 
 /* Corosync keeps all messages for a member that does not read, without a limit. So the senders set

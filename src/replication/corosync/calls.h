@@ -2,8 +2,6 @@
 #ifndef REPLICATION_COROSYNC_CALLS_H
 #define REPLICATION_COROSYNC_CALLS_H
 
-#include <stdbool.h>
-
 #include "replication/replication.h"
 
 /* Sends questions from one node to another, and the answers. The group delivers each message to all

@@ -2,7 +2,6 @@
 #ifndef REPLICATION_COROSYNC_CHANNEL_H
 #define REPLICATION_COROSYNC_CHANNEL_H
 
-#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 #include "base/buffer.h"

@@ -2,7 +2,6 @@
 #ifndef REPLICATION_COROSYNC_GROUP_H
 #define REPLICATION_COROSYNC_GROUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/uio.h>

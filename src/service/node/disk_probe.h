@@ -2,7 +2,6 @@
 #ifndef SERVICE_NODE_DISK_PROBE_H
 #define SERVICE_NODE_DISK_PROBE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-device.h>
 

@@ -2,7 +2,6 @@
 #ifndef SERVICE_NODE_TIMED_READ_H
 #define SERVICE_NODE_TIMED_READ_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Nothing interrupts a call that hangs on a disk, so it gets a thread that can be left behind.

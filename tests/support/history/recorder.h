@@ -2,7 +2,6 @@
 #ifndef TESTS_SUPPORT_HISTORY_RECORDER_H
 #define TESTS_SUPPORT_HISTORY_RECORDER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

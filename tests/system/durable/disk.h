@@ -2,8 +2,6 @@
 #ifndef TESTS_SYSTEM_DURABLE_DISK_H
 #define TESTS_SYSTEM_DURABLE_DISK_H
 
-#include <stdbool.h>
-
 #include "support/rounds.h"
 
 /* A disk that can lose its power. A service started after disk_attach() has its folder on it:

@@ -4,7 +4,6 @@
 
 #include <semaphore.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Some programs change a cluster and others get its notifications, while its service is killed and restarted. They

@@ -3,7 +3,6 @@
 #define TESTS_SYSTEM_FAULTS_INJECTOR_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A library that is preloaded into the process under test and makes the n-th call of a class fail.

@@ -2,7 +2,6 @@
 #ifndef TESTS_SYSTEM_STRESS_PROGRAM_H
 #define TESTS_SYSTEM_STRESS_PROGRAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

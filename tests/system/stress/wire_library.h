@@ -3,7 +3,6 @@
 #define TESTS_SYSTEM_STRESS_WIRE_LIBRARY_H
 
 #include <clusapi.h>
-#include <stdbool.h>
 
 /* Some functions of clusapi.h by plain MS-CMRP calls, as a client does that has nothing but these:
  * no feed, no journal, nothing that outlives its connection. A library, so that the recorder stands

@@ -2,8 +2,6 @@
 #ifndef TESTS_UNIT_AGENT_FIXTURE_H
 #define TESTS_UNIT_AGENT_FIXTURE_H
 
-#include <stdbool.h>
-
 #include "agent/agent.h"
 
 /* A runner on a loop of its own in a scratch folder, and one resource. */

@@ -2,8 +2,6 @@
 #ifndef TESTS_UNIT_ENGINE_ENGINE_FIXTURE_H
 #define TESTS_UNIT_ENGINE_ENGINE_FIXTURE_H
 
-#include <stdbool.h>
-
 #include "engine/engine.h"
 
 /* An embedded engine on a real model, with real agents. What it stores is durable at once. */

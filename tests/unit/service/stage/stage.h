@@ -6,8 +6,6 @@
  * replication that do what a scenario says. So a scenario reaches states that a real cluster has only by chance or for a
  * moment. ../stage.py runs it for each step `start`, and ../scenarios/README.md lists the other steps. */
 
-#include <stdbool.h>
-
 #include "base/buffer.h"
 #include "base/clock.h"
 #include "base/macro.h"
