@@ -15,11 +15,11 @@
 #define MAX_SIDES 5
 
 struct watcher_slot {
-    _Alignas(64) int64_t received_at;
+    alignas(64) int64_t received_at;
 };
 
 struct watchers {
-    _Alignas(64) _Atomic uint32_t ready, received;
+    alignas(64) _Atomic uint32_t ready, received;
     uint32_t count;
     struct watcher_slot slots[];
 };

@@ -10,8 +10,8 @@
  * Several sides take turns. */
 
 struct gate {
-    _Alignas(64) _Atomic uint32_t open;
-    _Alignas(64) _Atomic uint64_t done;
+    alignas(64) _Atomic uint32_t open;
+    alignas(64) _Atomic uint64_t done;
 };
 
 struct gate *gate_create(void); /* shared with child processes */

@@ -42,7 +42,7 @@ static bool limit_all_output(void)
 
 static void limit_changed_output(int changes)
 {
-    _Alignas(struct inotify_event) char events[4096];
+    alignas(struct inotify_event) char events[4096];
     const ssize_t size = read(changes, events, sizeof(events));
 
     for (ssize_t at = 0; at < size;) {

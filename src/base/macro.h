@@ -22,8 +22,8 @@
 /* Returns the pointer and sets the variable to NULL, so that its cleanup does nothing. */
 #define TAKE_PTR(p)                                                                                \
     ({                                                                                             \
-        __typeof__(p) *take_ = &(p);                                                               \
-        __typeof__(p) taken_ = *take_;                                                             \
+        typeof(p) *take_ = &(p);                                                                   \
+        typeof(p) taken_ = *take_;                                                                 \
         *take_ = NULL;                                                                             \
         taken_;                                                                                    \
     })

@@ -27,7 +27,7 @@ enum event_column {
     COLUMN_SELECTION,
     COLUMN_TURN,
 };
-_Static_assert(COLUMN_TURN + 1 == EVENT_COLUMN_COUNT, "each column has a buffer");
+static_assert(COLUMN_TURN + 1 == EVENT_COLUMN_COUNT, "each column has a buffer");
 
 static inline void put_text_cell(struct buffer *out, const char *text)
 {

@@ -38,24 +38,24 @@ struct feed_page {
     uint64_t ring_size;  /* in bytes; a power of two */
     /* The writer's words have a cache line of their own: every reader polls them, and only the
      * writer changes them. */
-    _Alignas(64) _Atomic uint64_t reserved;
+    alignas(64) _Atomic uint64_t reserved;
     _Atomic uint64_t head;
     _Atomic uint64_t head_revision;
     _Atomic uint32_t quorum_lost;   /* 1 while the node has no quorum */
     _Atomic uint32_t quorum_losses; /* number of losses; services up to 1.3.0 leave it 0 */
     /* Libraries of older versions wait here, for a second at a time. */
-    _Alignas(64) uint64_t unused;
+    alignas(64) uint64_t unused;
     /* The two values below are set before the feed has a reader, and never again. */
     uint64_t incarnation_revision;
     int64_t incarnation_began_ns;
     /* The proofs of feed.h, which ports do not read. Services up to 1.8.0 leave them 0. */
-    _Alignas(64) _Atomic int64_t vouched_ns; /* by CLOCK_BOOTTIME; 0 if the node is not current */
+    alignas(64) _Atomic int64_t vouched_ns; /* by CLOCK_BOOTTIME; 0 if the node is not current */
     _Atomic uint64_t model_version;
     _Atomic uint64_t names_revision;
     /* From this revision on, each change that ends a name sets the bit of its block, before the
      * head reaches it. Blocks share bits, which are never cleared. Services up to 1.8.0 leave 0. */
     uint64_t marked_from;
-    _Alignas(64) _Atomic uint8_t name_marks[FEED_MARK_BYTES];
+    alignas(64) _Atomic uint8_t name_marks[FEED_MARK_BYTES];
 };
 static_assert(sizeof(struct feed_page) <= FEED_PAGE);
 

@@ -33,7 +33,7 @@ struct log_index {
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct log_index *indexes;
-static _Thread_local bool opens_as_writer;
+static thread_local bool opens_as_writer;
 
 static int lock_bytes(int fd, int command, short type, off_t first, off_t count, pid_t *ret_owner)
 {

@@ -11,8 +11,8 @@
 #define SALT_SIZE (CHACHA_POLY1305_NONCE_SIZE - sizeof(uint64_t))
 #define TAG_SIZE CHACHA_POLY1305_DIGEST_SIZE
 
-_Static_assert(CIPHER_KEY_SIZE == CHACHA_POLY1305_KEY_SIZE, "Nettle reads the whole key");
-_Static_assert(CIPHER_TOKEN_SIZE == SALT_SIZE + TAG_SIZE, "the token has both");
+static_assert(CIPHER_KEY_SIZE == CHACHA_POLY1305_KEY_SIZE, "Nettle reads the whole key");
+static_assert(CIPHER_TOKEN_SIZE == SALT_SIZE + TAG_SIZE, "the token has both");
 
 /* `ret` may be the memory of `input`. */
 static bool derive_key(gss_ctx_id_t login, int subkey, gss_buffer_desc input,

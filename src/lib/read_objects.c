@@ -10,9 +10,9 @@
 
 #define MAX_READS 5 /* attempts to get all pages of an answer at one revision */
 
-_Static_assert(ClusportPartToOffline + 1 == PART_STRING_END &&
-                   ClusportPartExcludedNodes + 1 == PART_LIST_END,
-               "the parts have the numbers of the API");
+static_assert(ClusportPartToOffline + 1 == PART_STRING_END &&
+                  ClusportPartExcludedNodes + 1 == PART_LIST_END,
+              "the parts have the numbers of the API");
 
 struct objects_answer {
     uint64_t revision;

@@ -10,7 +10,7 @@
 struct rpc_arena_block {
     struct rpc_arena_block *next;
     size_t used, size;
-    _Alignas(ALIGNMENT) uint8_t data[];
+    alignas(ALIGNMENT) uint8_t data[];
 };
 
 void rpc_arena_fini(struct rpc_arena *a)

@@ -32,7 +32,7 @@
 #define PDU_TYPE_OFFSET 2
 #define PDU_FLAGS_OFFSET 3
 
-_Static_assert(RPC_LOGIN_REASON_SIZE >= KERBEROS_REASON_SIZE, "the module writes into it");
+static_assert(RPC_LOGIN_REASON_SIZE >= KERBEROS_REASON_SIZE, "the module writes into it");
 
 static _Atomic(const struct kerberos_module *) loaded_module;
 static _Atomic(const struct kerberos_renewal *) loaded_renewal; /* NULL with an older module */

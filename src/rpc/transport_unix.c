@@ -70,7 +70,7 @@ static bool take_received_descriptors(struct unix_transport *u, struct msghdr *m
 static ssize_t unix_receive(struct rpc_transport *t, void *data, size_t size)
 {
     struct unix_transport *u = unix_transport_of(t);
-    _Alignas(struct cmsghdr) uint8_t control[CONTROL_SIZE];
+    alignas(struct cmsghdr) uint8_t control[CONTROL_SIZE];
     struct iovec io = {.iov_base = data, .iov_len = size};
     struct msghdr message = {
         .msg_iov = &io, .msg_iovlen = 1, .msg_control = control, .msg_controllen = sizeof(control)};
@@ -106,7 +106,7 @@ static ssize_t unix_receive_plain(struct rpc_transport *t, void *data, size_t si
 
 static ssize_t unix_send(struct rpc_transport *t, const void *data, size_t size, int descriptor)
 {
-    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(int))] = {0};
+    alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(int))] = {0};
     struct iovec io = {.iov_base = (void *)data, .iov_len = size};
     struct msghdr message = {.msg_iov = &io, .msg_iovlen = 1};
     ssize_t n;

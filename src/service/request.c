@@ -553,7 +553,7 @@ OBJECT_OF(key_of, registry_key, model_key)
 
 #define AS_OBJECT(pointer)                                                                         \
     ({                                                                                             \
-        __typeof__(pointer) it_ = (pointer);                                                       \
+        typeof(pointer) it_ = (pointer);                                                           \
         it_ ? &it_->o : NULL;                                                                      \
     })
 

@@ -6,8 +6,8 @@
 
 #define MAX_HANDLES (1u << 20)
 
-_Static_assert(sizeof(void *) == sizeof(handle_t), "a handle must fit into a pointer");
-_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "the API's buffers are little-endian");
+static_assert(sizeof(void *) == sizeof(handle_t), "a handle must fit into a pointer");
+static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__, "the API's buffers are little-endian");
 
 _Atomic(struct handle_table *) lib_table;
 /* After fork(): the child's handles must not be equal to those of this table. */

@@ -171,8 +171,8 @@ void WINAPI Sleep(DWORD dwMilliseconds)
 
 /* ---- critical sections ---- */
 
-_Static_assert(sizeof(pthread_mutex_t) <= sizeof(CRITICAL_SECTION),
-               "CRITICAL_SECTION must have room for a mutex");
+static_assert(sizeof(pthread_mutex_t) <= sizeof(CRITICAL_SECTION),
+              "CRITICAL_SECTION must have room for a mutex");
 
 static pthread_mutex_t *section_mutex(LPCRITICAL_SECTION section)
 {

@@ -41,7 +41,7 @@ static void read_from(const struct feed *f, uint64_t revision, size_t max)
  * beginning of the index, then the first and last bytes of the ring. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static _Alignas(struct feed_page) uint8_t image[FEED_PAGE + 2 * RING];
+    static alignas(struct feed_page) uint8_t image[FEED_PAGE + 2 * RING];
     struct feed_page *page = (struct feed_page *)image;
     const size_t ring = feed_ring_offset(RING);
     struct reader in = reader_over(data, size);

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static _Thread_local pthread_mutex_t *held[8];
-static _Thread_local size_t held_count;
+static thread_local pthread_mutex_t *held[8];
+static thread_local size_t held_count;
 
 static void require(int condition, const char *mistake)
 {
@@ -24,7 +24,7 @@ static size_t index_of(const pthread_mutex_t *mutex)
     return i;
 }
 
-__typeof__(pthread_mutex_lock) __real_pthread_mutex_lock, __wrap_pthread_mutex_lock;
+typeof(pthread_mutex_lock) __real_pthread_mutex_lock, __wrap_pthread_mutex_lock;
 int __wrap_pthread_mutex_lock(pthread_mutex_t *mutex)
 {
     require(index_of(mutex) == held_count, "a thread locks a mutex that it holds");
@@ -33,7 +33,7 @@ int __wrap_pthread_mutex_lock(pthread_mutex_t *mutex)
     return __real_pthread_mutex_lock(mutex);
 }
 
-__typeof__(pthread_mutex_unlock) __real_pthread_mutex_unlock, __wrap_pthread_mutex_unlock;
+typeof(pthread_mutex_unlock) __real_pthread_mutex_unlock, __wrap_pthread_mutex_unlock;
 int __wrap_pthread_mutex_unlock(pthread_mutex_t *mutex)
 {
     const size_t i = index_of(mutex);

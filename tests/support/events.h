@@ -35,7 +35,7 @@ struct event_v2 {
     DWORD type;
     LONGLONG flag;
     DWORD_PTR key;
-    _Alignas(DWORD) BYTE buffer[1024];
+    alignas(DWORD) BYTE buffer[1024];
     DWORD size;
     WCHAR object[NAME_ROOM], parent[NAME_ROOM], name[NAME_ROOM], type_name[NAME_ROOM];
 };

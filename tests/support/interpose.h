@@ -10,8 +10,8 @@
 /* Returns the replaced function: a sanitizer's if the program has one, or else libc's. */
 #define BEHIND(name)                                                                               \
     ({                                                                                             \
-        extern __typeof__(name) __interceptor_##name __attribute__((weak));                        \
-        __interceptor_##name ? __interceptor_##name : (__typeof__(name) *)dlsym(RTLD_NEXT, #name); \
+        extern typeof(name) __interceptor_##name __attribute__((weak));                            \
+        __interceptor_##name ? __interceptor_##name : (typeof(name) *)dlsym(RTLD_NEXT, #name);     \
     })
 
 #endif

@@ -5,7 +5,7 @@
 /* Begins the function to which the linker's option --wrap=NAME leads all calls of NAME. The original is __real_NAME.
  * The compiler checks the signature against the original's declaration. */
 #define WRAP(type, name, ...)                                                                      \
-    __typeof__(name) __real_##name, __wrap_##name;                                                 \
+    typeof(name) __real_##name, __wrap_##name;                                                     \
     type __wrap_##name(__VA_ARGS__)
 
 #endif

@@ -456,7 +456,7 @@ static int sync_links(struct links *l)
 static int on_netlink_readable(sd_event_source *source, int fd, uint32_t events, void *userdata)
 {
     struct links *l = userdata;
-    _Alignas(struct nlmsghdr) char buffer[MESSAGES_SIZE];
+    alignas(struct nlmsghdr) char buffer[MESSAGES_SIZE];
     bool missed = false;
     ssize_t n;
     int r;

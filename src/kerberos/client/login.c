@@ -13,8 +13,8 @@
 
 /* The client's side of a login; rpc/kerberos_module.h describes the functions. */
 
-_Static_assert(REMOTE_DEFAULT_PORT == KERBEROS_PORT, "the library knows the port");
-_Static_assert(REMOTE_FAULT_TEXT_OFFSET == KERBEROS_FAULT_SIZE, "the library finds the text");
+static_assert(REMOTE_DEFAULT_PORT == KERBEROS_PORT, "the library knows the port");
+static_assert(REMOTE_FAULT_TEXT_OFFSET == KERBEROS_FAULT_SIZE, "the library finds the text");
 
 #define EMPTY_STORE "MEMORY:clusport-empty" /* a cache or a keytab */
 

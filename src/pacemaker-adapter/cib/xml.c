@@ -15,7 +15,7 @@
 struct cib_arena {
     struct cib_arena *next;
     size_t used, size;
-    _Alignas(max_align_t) char data[];
+    alignas(max_align_t) char data[];
 };
 
 void cib_arena_destroy(struct cib_arena *a)
@@ -31,7 +31,7 @@ void *cib_alloc(struct cib_arena **a, size_t size)
 {
     if (size > SIZE_MAX / 2)
         return NULL;
-    size = ALIGN_UP(size, _Alignof(max_align_t));
+    size = ALIGN_UP(size, alignof(max_align_t));
     if (!*a || size > (*a)->size - (*a)->used) {
         size_t room = MAX(size, (size_t)BLOCK_SIZE);
         struct cib_arena *block = calloc(1, sizeof(*block) + room);

@@ -476,7 +476,7 @@ static uint32_t put_mounted_disk(struct mounted_disk *m, uint32_t syntax, struct
     disk_read_content(m->device, &v.content);
     if (v.content.is_readable || *v.content.uuid) /* f_fsid can differ from node to node */
         v.serial = file_system_number(&v.content);
-    _Static_assert(sizeof(v.content.label) > FSLABEL_MAX, "the kernel's label must fit");
+    static_assert(sizeof(v.content.label) > FSLABEL_MAX, "the kernel's label must fit");
     ioctl(m->fd, FS_IOC_GETFSLABEL, v.content.label); /* the device may not have a new one yet */
     put_disk(out, m->device, v.serial);
     uint32_t code = put_volume(out, &v, syntax);

@@ -8,9 +8,9 @@
 
 #define EXPORTED __attribute__((visibility("default")))
 #define NEXT(function)                                                                             \
-    static __typeof__(&function) next;                                                             \
+    static typeof(&function) next;                                                                 \
     if (!next)                                                                                     \
-    next = (__typeof__(&function))find_next(#function)
+    next = (typeof(&function))find_next(#function)
 
 /* A function whose arguments are put by `put_arguments`, and which is called as `call`. */
 #define RECORDED(type, function, parameters, call, put_arguments, put_results)                     \

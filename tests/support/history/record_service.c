@@ -18,9 +18,9 @@
 
 #define EXPORTED __attribute__((visibility("default")))
 #define NEXT(function)                                                                             \
-    static __typeof__(&function) next;                                                             \
+    static typeof(&function) next;                                                                 \
     if (!next)                                                                                     \
-    next = (__typeof__(&function))find_next(#function)
+    next = (typeof(&function))find_next(#function)
 
 struct bytes {
     int fd;
@@ -176,7 +176,7 @@ static void note_journal(sqlite3_stmt *s)
 /* The disk has a commit at the end of the first sync after its last write to SQLite's log. Other
  * connections see it from then on, though COMMIT may return much later: it can go on with a
  * checkpoint, which syncs the log again. */
-static _Thread_local struct {
+static thread_local struct {
     const sqlite3_io_methods *real;
     uint64_t synced_ns;
 } wal;

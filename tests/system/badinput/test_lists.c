@@ -8,7 +8,7 @@
  * nothing, and an accepted one can be read again. */
 
 struct list {
-    _Alignas(8) BYTE data[1024];
+    alignas(8) BYTE data[1024];
     DWORD size;
     DWORD fields[64]; /* where DWORDs stand: the count, syntaxes, lengths */
     size_t field_count;

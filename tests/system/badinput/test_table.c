@@ -202,7 +202,7 @@ static void prepare(const struct fixture *s, const struct function *f, struct fr
         frame->words[i] = good_word(s, &f->parameters[i], frame, i);
 }
 
-static _Thread_local unsigned cancellation_points;
+static thread_local unsigned cancellation_points;
 
 /* Takes the place of libc's function, with which each call of the API begins: there a cancelled thread ends. */
 __attribute__((visibility("default"))) void pthread_testcancel(void)

@@ -111,9 +111,9 @@ static __attribute__((noinline)) bool fails(enum fault_class class, const char *
 /* ---- the real ones ---- */
 
 #define REAL(name)                                                                                 \
-    static __typeof__(name) *real;                                                                 \
+    static typeof(name) *real;                                                                     \
     if (!real)                                                                                     \
-    real = (__typeof__(name) *)find(#name)
+    real = (typeof(name) *)find(#name)
 
 static void *find(const char *name)
 {

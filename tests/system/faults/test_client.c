@@ -630,7 +630,7 @@ static void run_restarts_without_descriptors(void)
 
 /* ---- answers are whole or missing ---- */
 
-static _Alignas(8) BYTE answer[8192], whole_answer[sizeof(answer)];
+static alignas(8) BYTE answer[8192], whole_answer[sizeof(answer)];
 #define ANSWER_TEXT (LPWSTR)(void *) answer, &(DWORD){256}
 #define ANSWER_BYTES                                                                               \
     answer, &(DWORD)                                                                               \

@@ -361,7 +361,7 @@ static void before_wire(void)
 
 static void before_wire_v2(void)
 {
-    _Static_assert(sizeof(struct cmrp_CreateNotify) == sizeof(struct cmrp_CreateNotifyV2), "");
+    static_assert(sizeof(struct cmrp_CreateNotify) == sizeof(struct cmrp_CreateNotifyV2), "");
     before_any_wire(&cmrp_op_CreateNotifyV2);
 }
 

@@ -128,7 +128,7 @@ static const BYTE descriptor[] = {
 
 static LONG set_changed_descriptor(HKEY key, size_t at, BYTE byte)
 {
-    static _Alignas(DWORD) BYTE copy[66000];
+    static alignas(DWORD) BYTE copy[66000];
     memcpy(copy, descriptor, sizeof(descriptor));
     copy[at] = byte;
     return ClusterRegSetKeySecurity(key, OWNER_SECURITY_INFORMATION | GROUP_SECURITY_INFORMATION,

@@ -18,7 +18,7 @@ static struct test_random dice;
 /* ---- buffers ---- */
 
 static struct slot {
-    _Alignas(max_align_t) BYTE bytes[(LARGE + 256) * sizeof(DWORD)];
+    alignas(max_align_t) BYTE bytes[(LARGE + 256) * sizeof(DWORD)];
     DWORD size;     /* the variable that a function gets */
     DWORD capacity; /* what it had before the call */
     DWORD needed;   /* what the last call with a large buffer has used */

@@ -118,10 +118,10 @@ static void test_each_further_group_counts(void **state)
 size_t __sanitizer_get_current_allocated_bytes(void) __attribute__((weak));
 
 /* The context handles that this thread has opened, less those that it has closed. */
-static _Thread_local int contexts;
+static thread_local int contexts;
 static atomic_uint awaited_opens; /* a request to open a group waits until this many are ready */
 
-static _Thread_local void (*before_next_request)(void);
+static thread_local void (*before_next_request)(void);
 
 static void await_other_opens(void)
 {

@@ -145,8 +145,8 @@ static void test_a_child_keeps_nothing_of_its_parent_alive(void **state)
 
 /* ---- a thread is preempted while it closes a port ---- */
 
-static _Thread_local void (*on_last_unlock)(void);
-static _Thread_local int held_locks;
+static thread_local void (*on_last_unlock)(void);
+static thread_local int held_locks;
 
 __attribute__((visibility("default"))) int pthread_mutex_lock(pthread_mutex_t *mutex)
 {

@@ -51,7 +51,7 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*
     return BEHIND(pthread_create)(thread, attributes, start_late, late);
 }
 
-static _Thread_local unsigned connects; /* number of this thread's attempts to connect */
+static thread_local unsigned connects; /* number of this thread's attempts to connect */
 
 INSTEAD_OF_LIBC
 int connect(int fd, const struct sockaddr *address, socklen_t size)
@@ -62,7 +62,7 @@ int connect(int fd, const struct sockaddr *address, socklen_t size)
 
 /* ---- something happens before a request, or before this thread waits for another ---- */
 
-static _Thread_local void (*before_request)(void), (*before_wait)(void); /* once */
+static thread_local void (*before_request)(void), (*before_wait)(void); /* once */
 
 static void act_once(void (**action)(void))
 {

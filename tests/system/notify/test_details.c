@@ -18,7 +18,7 @@ static atomic_uint sleepers; /* number of threads that wait on a feed */
 /* The library looks at the feed each second, which hides a forgotten wake-up. Here only a wake-up ends a wait. */
 __attribute__((visibility("default"), no_sanitize_address)) long syscall(long number, ...)
 {
-    __typeof__(syscall) *real = (__typeof__(syscall) *)dlsym(RTLD_NEXT, "syscall");
+    typeof(syscall) *real = (typeof(syscall) *)dlsym(RTLD_NEXT, "syscall");
     va_list arguments;
     long a[6];
 

@@ -301,7 +301,7 @@ static const CLUSPROP_VALUE *value_of(const void *list, DWORD syntax)
 /* Whether the device is among those that a resource could have. */
 static bool is_available(const char *device)
 {
-    static _Alignas(8) char list[1 << 20];
+    static alignas(8) char list[1 << 20];
     DWORD size = 0;
     LPCWSTR name = wide(device);
     assert_ok(ask_type(CLUSCTL_RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS_EX, NULL, list,
@@ -385,7 +385,7 @@ static DWORD set_maintenance(HRESOURCE disk, BOOL on)
 
 static void check_disk(HRESOURCE disk, const char *mount)
 {
-    _Alignas(8) char list[8192];
+    alignas(8) char list[8192];
     DWORD size = 0, needed = 0;
 
     assert_ok(set_maintenance(disk, TRUE));

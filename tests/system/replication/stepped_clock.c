@@ -11,8 +11,7 @@ __attribute__((visibility("default"))) int clock_gettime(clockid_t clock, struct
 {
     static int (*next)(clockid_t, struct timespec *);
     if (!__atomic_load_n(&next, __ATOMIC_RELAXED))
-        __atomic_store_n(&next, (__typeof__(next))dlsym(RTLD_NEXT, "clock_gettime"),
-                         __ATOMIC_RELAXED);
+        __atomic_store_n(&next, (typeof(next))dlsym(RTLD_NEXT, "clock_gettime"), __ATOMIC_RELAXED);
     const int result = __atomic_load_n(&next, __ATOMIC_RELAXED)(clock, ret), saved_errno = errno;
     const char *link = clock == CLOCK_REALTIME && result == 0 ? getenv("TEST_CLOCK") : NULL;
     char seconds[32] = "";

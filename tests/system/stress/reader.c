@@ -152,7 +152,7 @@ static DWORD get_in(struct reader_port *p, struct event *t, DWORD length, DWORD 
 {
     static const DWORD max = 64 << 10;
     DWORD size = length < ROOM ? length : max;
-    _Thread_local static BYTE buffer[64 << 10];
+    thread_local static BYTE buffer[64 << 10];
 
     if (p->version == 1)
         return GetClusterNotify(p->port, &t->key, &t->flag, t->name, &length, wait);

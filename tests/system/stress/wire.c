@@ -128,7 +128,7 @@ static bool make_port(struct wire_port *p)
 
 static DWORD get(struct wire_port *p, bool *ret_is_end)
 {
-    _Thread_local static BYTE buffer[BUFFER_ROOM];
+    thread_local static BYTE buffer[BUFFER_ROOM];
     WCHAR id[ROOM], parent[ROOM], name[ROOM], type[ROOM];
     DWORD size = sizeof(buffer), lengths[4] = {ROOM, ROOM, ROOM, ROOM}, flag, error;
     NOTIFY_FILTER_AND_TYPE what;

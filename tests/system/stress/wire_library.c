@@ -193,9 +193,9 @@ EXPORTED HCHANGE WINAPI CreateClusterNotifyPort(HCHANGE port, HCLUSTER cluster, 
     return call(c, &cmrp_op_AddNotifyCluster, &a) == 0 ? port : NULL;
 }
 
-_Static_assert(sizeof(struct cmrp_AddNotifyGroup) == sizeof(struct cmrp_AddNotifyNode), "");
-_Static_assert(sizeof(struct cmrp_AddNotifyGroup) == sizeof(struct cmrp_AddNotifyResource), "");
-_Static_assert(sizeof(struct cmrp_CreateNotify) == sizeof(struct cmrp_CreateNotifyV2), "");
+static_assert(sizeof(struct cmrp_AddNotifyGroup) == sizeof(struct cmrp_AddNotifyNode), "");
+static_assert(sizeof(struct cmrp_AddNotifyGroup) == sizeof(struct cmrp_AddNotifyResource), "");
+static_assert(sizeof(struct cmrp_CreateNotify) == sizeof(struct cmrp_CreateNotifyV2), "");
 
 EXPORTED DWORD WINAPI RegisterClusterNotify(HCHANGE port, DWORD filter, HANDLE h, DWORD_PTR key)
 {

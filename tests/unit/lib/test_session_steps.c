@@ -420,7 +420,7 @@ static void test_calls_wait_for_five_seconds_after_the_loss(_unused_ void **stat
 
 /* ---- the copy of the feed ---- */
 
-__typeof__(pthread_cond_timedwait) __real_pthread_cond_timedwait;
+typeof(pthread_cond_timedwait) __real_pthread_cond_timedwait;
 
 /* The other tests only note the pauses. By the wall clock, the end of each would be long past. */
 static void test_a_pause_lasts_until_its_monotonic_time(_unused_ void **state)

@@ -21,7 +21,7 @@
 /* Sends the bytes, and with them `count` descriptors: `first`, then `others`. */
 static ssize_t send_many(int fd, const struct buffer *b, int first, int others, unsigned count)
 {
-    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(MAX_SENT * sizeof(int))] = {0};
+    alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(MAX_SENT * sizeof(int))] = {0};
     struct iovec io = {.iov_base = b->data, .iov_len = b->size};
     struct msghdr message = {.msg_iov = &io,
                              .msg_iovlen = 1,

@@ -67,7 +67,7 @@ struct stub {
 static int decode(const struct stub *s, const struct buffer *b, size_t arena_limit)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {.limit = arena_limit};
-    _Alignas(16) uint8_t args[512];
+    alignas(16) uint8_t args[512];
     memcpy(args, s->args, s->op->args_size);
     return ndr_decode(s->op, s->direction, b->data, b->size, &arena, args);
 }

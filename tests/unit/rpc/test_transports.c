@@ -84,7 +84,7 @@ static void check_stalled_peer(struct rpc_transport *t)
 }
 
 /* Checks a connection whose listener has room for one that waits, and what happens when it has none. */
-static void check_connecting(__typeof__(rpc_transport_tcp_connect) *connect_to, const char *address,
+static void check_connecting(typeof(rpc_transport_tcp_connect) *connect_to, const char *address,
                              int listener)
 {
     _cleanup_close_ int cancel = eventfd(1, 0);

@@ -10,7 +10,7 @@
 #include "windows/handles.h"
 #include "windows/wide.h"
 
-_Static_assert(sizeof(INT64) == 8 && (INT64)-1 < 0 && (UINT64)-1 > 0, "INT64, UINT64");
+static_assert(sizeof(INT64) == 8 && (INT64)-1 < 0 && (UINT64)-1 > 0, "INT64, UINT64");
 
 /* Checks that a call fails, and sets the last error itself. */
 #define assert_failure(has_failed, error)                                                          \

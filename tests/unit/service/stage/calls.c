@@ -226,7 +226,7 @@ static void say_two(const struct rpc_bytes *first, const struct rpc_bytes *secon
 }
 
 #define EACH(type, e)                                                                              \
-    for (__typeof__(((type *)0)->entries) e = ((const type *)field)->entries;                      \
+    for (typeof(((type *)0)->entries) e = ((const type *)field)->entries;                          \
          e && e < ((const type *)field)->entries + ((const type *)field)->count; e++)
 
 static void say_compound(const char *name, unsigned type, const void *field)

@@ -19,7 +19,7 @@ bool is_set_to_fail(const char *function)
 }
 
 #define MAY_FAIL(name, parameters, ...)                                                            \
-    __typeof__(name) __real_##name, __wrap_##name;                                                 \
+    typeof(name) __real_##name, __wrap_##name;                                                     \
     int __wrap_##name parameters                                                                   \
     {                                                                                              \
         return is_set_to_fail(#name) ? -ENOMEM : __real_##name(__VA_ARGS__);                       \
