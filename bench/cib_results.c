@@ -28,15 +28,13 @@ static void print_results(xmlNode *element, int64_t at)
         print_results(n, at);
 }
 
-static void on_patch(const char *event, xmlNode *message)
+static void on_patch(const char *, xmlNode *message)
 {
-    (void)event;
     print_results(message, g_get_monotonic_time());
 }
 
-static gboolean on_input(int fd, GIOCondition condition, void *loop)
+static gboolean on_input(int, GIOCondition, void *loop)
 {
-    (void)fd, (void)condition;
     g_main_loop_quit(loop);
     return G_SOURCE_REMOVE;
 }

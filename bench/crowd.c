@@ -150,9 +150,8 @@ static void nats_join(void)
     nats_wait_for_line("PONG");
 }
 
-static void nats_subscribe(unsigned number)
+static void nats_subscribe(unsigned)
 {
-    (void)number;
     nats_join();
     nats_write("SUB state 1\r\nPING\r\n");
     nats_wait_for_line("PONG");
@@ -173,11 +172,10 @@ static void nats_publish(void)
 static const char *certificate;
 static natsSubscription *subscription;
 
-static void libnats_subscribe(unsigned number)
+static void libnats_subscribe(unsigned)
 {
     natsOptions *options;
     natsConnection *connection;
-    (void)number;
     if (natsOptions_Create(&options) != NATS_OK ||
         natsOptions_SetURL(options, "tls://127.0.0.1") != NATS_OK ||
         natsOptions_SetSecure(options, true) != NATS_OK ||
@@ -258,10 +256,9 @@ static void etcd_join(void)
     etcd_send_frame(FRAME_SETTINGS, 0, "", 0);
 }
 
-static void etcd_subscribe(unsigned number)
+static void etcd_subscribe(unsigned)
 {
     static const char watch[] = "\0\0\0\0\x09\x0a\x07\x0a\x05state"; /* create_request { key } */
-    (void)number;
     etcd_join();
     etcd_call("/etcdserverpb.Watch/Watch", 0, watch, sizeof(watch) - 1);
     etcd_receive();

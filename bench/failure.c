@@ -41,10 +41,9 @@ static void watch_port(void *context, unsigned index)
 }
 
 /* The reference: a process that waits for nothing but the end of the other. */
-static void watch_process(void *context, unsigned index)
+static void watch_process(void *context, unsigned)
 {
     struct shared *s = context;
-    (void)index;
     for (uint32_t last = 0;;) {
         uint32_t pid = atomic_load(&s->pid);
         if (pid == last) {

@@ -37,9 +37,8 @@ static void get_cluster_name(struct rpc_call *call, void *args)
     rpc_reply(call);
 }
 
-static void nothing_to_close(void *object)
+static void nothing_to_close(void *)
 {
-    (void)object;
 }
 
 static void open_cluster(struct rpc_call *call, void *args)
@@ -51,16 +50,14 @@ static void open_cluster(struct rpc_call *call, void *args)
     rpc_reply(call);
 }
 
-static void open_feed(struct rpc_call *call, void *args)
+static void open_feed(struct rpc_call *call, void *)
 {
-    (void)args;
     rpc_reply_fd(call, feed_writer_fd(host.writer));
     rpc_reply(call);
 }
 
-static void open_wake_word(struct rpc_call *call, void *args)
+static void open_wake_word(struct rpc_call *call, void *)
 {
-    (void)args;
     rpc_reply_fd(call, feed_wake_word_fd(host.wake_word));
     rpc_reply(call);
 }
@@ -84,19 +81,15 @@ static const rpc_handler_fn private_handlers[PRIVATE_OPNUM_COUNT] = {
 
 /* ---- the server thread ---- */
 
-static int on_stop(sd_event_source *source, int fd, uint32_t events, void *context)
+static int on_stop(sd_event_source *source, int, uint32_t, void *)
 {
-    (void)fd;
-    (void)events;
-    (void)context;
     return sd_event_exit(sd_event_source_get_event(source), 0);
 }
 
-static void *serve(void *context)
+static void *serve(void *)
 {
     static const struct rpc_service services[] = {{&rpc_cmrp, cmrp_handlers},
                                                   {&rpc_private, private_handlers}};
-    (void)context;
     struct rpc_server_options options = {.services = services, .service_count = 2};
     if (sd_event_new(&host.loop) < 0)
         fail("no loop");

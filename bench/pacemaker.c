@@ -79,10 +79,9 @@ static void note(enum observer who, int value, int64_t at)
 
 /* ---- observers ---- */
 
-static void on_patch(const char *event, xmlNode *message)
+static void on_patch(const char *, xmlNode *message)
 {
     int64_t at = now_us();
-    (void)event;
     xmlBuffer *text = xmlBufferCreate();
     xmlNodeDump(text, message->doc, message, 0, 0);
     int value = find_value((const char *)xmlBufferContent(text));
@@ -143,22 +142,20 @@ static void *wait_at_port(void *port)
     return NULL;
 }
 
-static gboolean on_alert(int fd, GIOCondition condition, void *context)
+static gboolean on_alert(int fd, GIOCondition, void *)
 {
     char text[256] = "";
     int64_t at = now_us();
-    (void)condition, (void)context;
     if (read(fd, text, sizeof(text) - 1) > 0)
         note(AT_ALERT, find_value(text), at);
     return G_SOURCE_CONTINUE;
 }
 
-static gboolean on_crm_mon(int fd, GIOCondition condition, void *context)
+static gboolean on_crm_mon(int fd, GIOCondition, void *)
 {
     char events[4096];
     gchar *text = NULL;
     int64_t at = now_us();
-    (void)condition, (void)context;
     if (read(fd, events, sizeof(events)) > 0 &&
         g_file_get_contents(bench.crm_mon, &text, NULL, NULL))
         note(AT_CRM_MON, find_value(text), at);
@@ -166,9 +163,8 @@ static gboolean on_crm_mon(int fd, GIOCondition condition, void *context)
     return G_SOURCE_CONTINUE;
 }
 
-static gboolean on_timeout(void *context)
+static gboolean on_timeout(void *)
 {
-    (void)context;
     for (int i = 0; i < OBSERVERS; i++)
         if (!(bench.have & 1u << i))
             fprintf(stderr, "pacemaker: %s has not seen change %d\n", names[i], bench.current);

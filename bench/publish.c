@@ -22,9 +22,8 @@
 
 /* ---- the bare futex ---- */
 
-static void sleep_on_word(void *context, unsigned index)
+static void sleep_on_word(void *context, unsigned)
 {
-    (void)index;
     for (;;)
         futex_wait(context, 0, BIT_WATCHED);
 }
@@ -76,11 +75,10 @@ static void ring_destroy(struct ring *r)
     buffer_fini(&r->record);
 }
 
-static void sleep_on_feed(void *context, unsigned index)
+static void sleep_on_feed(void *context, unsigned)
 {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     struct ring *r = context;
-    (void)index;
     pthread_mutex_lock(&lock);
     if (!r->feed && feed_open(feed_writer_fd(r->writer), feed_wake_word_fd(r->word), &r->feed) < 0)
         fail("no feed");

@@ -26,17 +26,14 @@ struct side {
     size_t members;
 };
 
-static void on_members(void *context, const uint32_t *nodes, size_t count, const uint32_t *ended,
-                       size_t ended_count)
+static void on_members(void *context, const uint32_t *, size_t count, const uint32_t *, size_t)
 {
     struct side *s = context;
-    (void)nodes, (void)ended, (void)ended_count;
     s->members = count;
 }
 
-static void on_ring(void *context, const uint32_t *nodes, size_t count)
+static void on_ring(void *, const uint32_t *, size_t)
 {
-    (void)context, (void)nodes, (void)count;
 }
 
 static void send_one(struct side *s)
@@ -50,10 +47,9 @@ static void send_one(struct side *s)
         exit(1);
 }
 
-static void on_message(void *context, uint32_t node, const void *data, size_t size)
+static void on_message(void *context, uint32_t node, const void *, size_t)
 {
     struct side *s = context;
-    (void)data, (void)size;
     if (node == s->methods->self(s->group))
         return;
     s->has_answer = true;
@@ -61,9 +57,8 @@ static void on_message(void *context, uint32_t node, const void *data, size_t si
         send_one(s);
 }
 
-static void on_lost(void *context)
+static void on_lost(void *)
 {
-    (void)context;
     exit(1);
 }
 

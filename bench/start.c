@@ -62,7 +62,7 @@ static void create_resources(unsigned count)
 
 /* ---- the ways to read; each returns the number of resources ---- */
 
-static unsigned read_nothing(_unused_ HCLUSTER cluster)
+static unsigned read_nothing(HCLUSTER)
 {
     return 0;
 }

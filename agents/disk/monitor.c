@@ -150,14 +150,14 @@ int disk_check_mount(const struct disk *d, const struct mounts *all, const struc
 }
 
 /* The first call leaves a line for an engine that ends the agent at its timeout. */
-static void on_half_timeout(_unused_ int number)
+static void on_half_timeout(int)
 {
     static volatile sig_atomic_t calls;
     const bool has_expired = ++calls == 2;
     const char *line = has_expired ? "ocf-exit-reason:the disk does not answer; see 'dmesg'\n"
                                    : "waiting for the disk to answer\n";
 
-    _unused_ const ssize_t written = write(STDERR_FILENO, line, strlen(line));
+    [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, line, strlen(line));
     if (has_expired)
         _exit(OCF_ERR_GENERIC);
 }

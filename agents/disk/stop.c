@@ -244,7 +244,7 @@ int disk_stop(const struct disk *d)
     /* While the device is open, no other disk or image gets its number. */
     _cleanup_close_ int device = s.block != 0 ? block_open(s.block, 0) : -1;
     s.can_probe_device = device >= 0;
-    _unused_ const int r = chdir("/");
+    [[maybe_unused]] const int r = chdir("/");
     if (ours && s.block != 0)
         thaw_filesystem(ours);
     if (d->may_end_processes)

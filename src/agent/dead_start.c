@@ -148,8 +148,7 @@ static bool await_check_answer(struct dead_start *v, int fd, sd_event_io_handler
     return v->answer;
 }
 
-static int on_leftover_search_end(_unused_ sd_event_source *source, int fd,
-                                  _unused_ uint32_t events, void *userdata)
+static int on_leftover_search_end(sd_event_source *, int fd, uint32_t, void *userdata)
 {
     struct dead_start *v = userdata;
     const bool is_none_left = read(fd, &(char){0}, 1) == 1;
@@ -162,14 +161,11 @@ static int on_leftover_search_end(_unused_ sd_event_source *source, int fd,
     return 0;
 }
 
-static int on_monitor_end(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_monitor_end(sd_event_source *, int, uint32_t, void *userdata)
 {
     struct dead_start *v = userdata;
     siginfo_t info;
 
-    (void)source;
-    (void)fd;
-    (void)events;
     child_reap(v->monitor, &info);
     v->monitor = 0;
     v->answer = sd_event_source_disable_unref(v->answer);

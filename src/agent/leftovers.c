@@ -44,7 +44,7 @@ static void remove_leftovers_in(const struct leftovers *l, const char *directory
     closedir(d);
 }
 
-static int on_leftovers_due(_unused_ sd_event_source *source, void *userdata)
+static int on_leftovers_due(sd_event_source *, void *userdata)
 {
     struct leftovers *l = userdata;
     const char *scratch = runner_scratch(l->runner);

@@ -353,7 +353,7 @@ bool operation_wait(struct operation *o, uint64_t limit_ms, const char *reason)
 }
 
 /* Gives up a start early: the resource's restart properties decide when to try again. */
-static int on_operation_retry(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_operation_retry(sd_event_source *, uint64_t usec, void *userdata)
 {
     struct operation *o = userdata;
     bool gives_up = o->metadata || (o->runner->is_shutting_down && o->kind != OPERATION_STOP) ||
@@ -362,7 +362,6 @@ static int on_operation_retry(sd_event_source *source, uint64_t usec, void *user
                      usec >= o->begun_us + AGENT_START_PATIENCE_MS * 1000ull);
     char obstacle[DETAIL_SIZE];
 
-    (void)source;
     memcpy(obstacle, o->obstacle, sizeof(obstacle));
     if (o->lacks_systemd && o->kind != OPERATION_START) {
         operation_done(o, o->kind == OPERATION_STOP ? AGENT_OK : AGENT_NOT_RUNNING, obstacle);
@@ -380,13 +379,11 @@ static int on_operation_retry(sd_event_source *source, uint64_t usec, void *user
     return 0;
 }
 
-static int on_operation_deadline(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_operation_deadline(sd_event_source *, uint64_t, void *userdata)
 {
     struct operation *o = userdata;
     char obstacle[DETAIL_SIZE];
 
-    (void)source;
-    (void)usec;
     if (o->obstacle[0]) {
         memcpy(obstacle, o->obstacle, sizeof(obstacle));
         operation_done(o, AGENT_NOT_RUN, obstacle);

@@ -79,14 +79,11 @@ static void orphan_free(struct orphan *o)
     free(o);
 }
 
-static int on_orphan_exit(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_orphan_exit(sd_event_source *, int, uint32_t, void *userdata)
 {
     struct orphan *o = userdata, **at = &o->all->first;
     struct orphans *all = o->all;
 
-    (void)source;
-    (void)fd;
-    (void)events;
     /* The orphan is a child of this process if only the engine was restarted. */
     child_reap(o->pid, NULL);
     log_info("agent_orphan_ended pid=%" PRId32, (int32_t)o->pid);

@@ -123,13 +123,12 @@ static bool is_prerequisite_there(const struct prerequisite *p, const struct mac
     return link && address_link_works(link);
 }
 
-static int on_prerequisite_poll(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_prerequisite_poll(sd_event_source *source, uint64_t, void *userdata)
 {
     struct prerequisites *all = userdata;
     _cleanup_(machine_snapshot_fini) struct machine_snapshot now = take_machine_snapshot(all);
     struct prerequisite *back = NULL;
 
-    (void)usec;
     for (struct map_entry *e = map_first(all->awaited), *next; e; e = next) {
         struct prerequisite *p = e->value;
         next = map_next(all->awaited, e);

@@ -46,7 +46,7 @@ static void shutdown_watch_disconnect(struct shutdown_watch *w)
 }
 
 /* Without an answer the shutdown counts as going on, because it also stops the bus. */
-static int on_shutdown_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+static int on_shutdown_state(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct shutdown_watch *w = userdata;
 
@@ -56,7 +56,7 @@ static int on_shutdown_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_
     return 0;
 }
 
-static int on_shutdown_poll(sd_event_source *source, _unused_ uint64_t usec, void *userdata)
+static int on_shutdown_poll(sd_event_source *source, uint64_t, void *userdata)
 {
     struct shutdown_watch *w = userdata;
 

@@ -113,7 +113,7 @@ static bool may_restart_reset_unit(const json_t *unit)
 }
 
 /* A failure of these calls only leaves the limit as it is. */
-static void on_units_to_reset_read(struct unit_walk *w, _unused_ const sd_bus_error *error)
+static void on_units_to_reset_read(struct unit_walk *w, const sd_bus_error *)
 {
     struct unit_operation *u = container_of(w, struct unit_operation, walk);
 
@@ -223,7 +223,7 @@ void judge_started_unit(struct unit_operation *u)
         report_running_unit(u);
 }
 
-static int on_started_unit(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+static int on_started_unit(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct unit_operation *u = userdata;
     const sd_bus_error *refusal = sd_bus_message_get_error(m);
@@ -262,12 +262,11 @@ void handle_job_result(struct unit_operation *u, const char *unit, const char *r
     }
 }
 
-static int on_job_created(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_job_created(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct unit_operation *u = userdata;
     const char *job;
 
-    (void)error;
     u->call = sd_bus_slot_unref(u->call);
     if (sd_bus_message_is_method_error(m, NULL)) {
         if (u->part)

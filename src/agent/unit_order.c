@@ -119,10 +119,9 @@ static void unit_order_finish(struct unit_order *o, const char *problem)
     o->done(o);
 }
 
-static int on_systemd_reloaded(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_systemd_reloaded(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct unit_order *o = userdata;
-    (void)error;
     o->call = sd_bus_slot_unref(o->call);
     bool failed = sd_bus_message_is_method_error(m, NULL);
     unit_order_finish(o, failed ? sd_bus_message_get_error(m)->message : NULL);

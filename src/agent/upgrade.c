@@ -183,8 +183,7 @@ static void close_dpkg_query(struct upgrades *u)
 
 static void ask_dpkg(struct upgrades *u);
 
-static int on_dpkg_answer(_unused_ sd_event_source *source, _unused_ int fd,
-                          _unused_ uint32_t events, void *userdata)
+static int on_dpkg_answer(sd_event_source *, int, uint32_t, void *userdata)
 {
     struct upgrades *u = userdata;
     siginfo_t end;
@@ -199,7 +198,7 @@ static int on_dpkg_answer(_unused_ sd_event_source *source, _unused_ int fd,
     return 0;
 }
 
-static int on_dpkg_silence(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *userdata)
+static int on_dpkg_silence(sd_event_source *, uint64_t, void *userdata)
 {
     const struct upgrades *u = userdata;
 

@@ -82,13 +82,11 @@ static void report_changed_places(struct places *all, enum place_kind kind)
     }
 }
 
-static int on_network_changed(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_network_changed(sd_event_source *, int fd, uint32_t, void *userdata)
 {
     struct places *all = userdata;
     char start[16];
 
-    (void)source;
-    (void)events;
     while (recv(fd, start, sizeof(start), 0) > 0 || errno == ENOBUFS)
         ;
     if (look_for_addresses(all) == 0)
@@ -96,13 +94,10 @@ static int on_network_changed(sd_event_source *source, int fd, uint32_t events, 
     return 0;
 }
 
-static int on_mounts_changed(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_mounts_changed(sd_event_source *, int, uint32_t, void *userdata)
 {
     struct places *all = userdata;
 
-    (void)source;
-    (void)fd;
-    (void)events;
     if (look_for_mounts(all) == 0)
         report_changed_places(all, PLACE_MOUNT);
     return 0;

@@ -162,12 +162,10 @@ static void leave_watched_list(const struct watched_process *p)
         p->next->at = p->at;
 }
 
-static int on_process_end(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_process_end(sd_event_source *, int fd, uint32_t, void *userdata)
 {
     struct watched_process *p = userdata;
 
-    (void)source;
-    (void)events;
     p->last_end = process_end_read(fd, p->pid);
     p->end = sd_event_source_disable_unref(p->end);
     p->state = PROCESS_ENDED;
@@ -258,12 +256,10 @@ static void start_pid_file_read(struct watched_process *p)
 static void start_process_search(struct watched_process *p, const char *agent,
                                  const struct parameters *parameters);
 
-static int on_moment_passed(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_moment_passed(sd_event_source *, uint64_t, void *userdata)
 {
     struct watched_process *p = userdata;
 
-    (void)source;
-    (void)usec;
     if (p->state == PROCESS_UNKNOWN) {
         if (!p->job)
             start_process_search(p, p->dead_start_search->search.agent,
@@ -437,8 +433,7 @@ static void plan_search_round(struct process_watcher *w)
     sd_event_source_set_enabled(w->next_round, SD_EVENT_ONESHOT);
 }
 
-static int on_search_round_due(_unused_ sd_event_source *source, _unused_ uint64_t usec,
-                               void *watcher)
+static int on_search_round_due(sd_event_source *, uint64_t, void *watcher)
 {
     plan_search_round(watcher);
     return 0;

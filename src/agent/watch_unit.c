@@ -46,12 +46,11 @@ static void report_unit_change(struct watched_unit *u)
                                             : WATCHED_DIED);
 }
 
-static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct watched_unit *u = userdata;
     const char *interface;
 
-    (void)error;
     if (sd_bus_message_read(m, "s", &interface) < 0)
         return 0;
     if (strcmp(interface, SYSTEMD ".Service") == 0) /* this signal comes first, and has "Result" */
@@ -65,12 +64,11 @@ static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *error
 
 static int watch_unit_path(sd_bus *bus, struct watched_unit *u, const char *name);
 
-static int on_unit_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_unit_state(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct watched_unit *u = userdata;
     _cleanup_free_ char *path = NULL;
 
-    (void)error;
     u->question = sd_bus_slot_unref(u->question);
     if (sd_bus_message_is_method_error(m, NULL))
         return 0;

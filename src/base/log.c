@@ -91,7 +91,7 @@ static size_t take_log_backlog(char ret[PIPE_BUF])
     return size;
 }
 
-static void *run_log_writer(_unused_ void *context)
+static void *run_log_writer(void *)
 {
     char lines[PIPE_BUF];
     for (size_t size; (size = take_log_backlog(lines)) > 0;)

@@ -43,7 +43,6 @@
 #define ERGO(a, b) assert(!(a) || (b))
 
 #define _printf_(fmt, args) __attribute__((format(printf, fmt, args)))
-#define _unused_ __attribute__((unused))
 
 static inline void cleanup_free(void *p)
 {

@@ -47,10 +47,9 @@ static bool may_write(const struct stat *st, mode_t who)
     return !S_ISLNK(st->st_mode) && !is_sticky(st) && (st->st_mode & who);
 }
 
-static int add_writers(void *context, const char *part, const struct stat *st)
+static int add_writers(void *context, const char *, const struct stat *st)
 {
     struct path_writers *w = context;
-    (void)part;
     if (!has_user(w, st->st_uid) && w->user_count < ARRAY_SIZE(w->users))
         w->users[w->user_count++] = st->st_uid;
     if (may_write(st, S_IWGRP) && !has_group(w, st->st_gid) &&

@@ -95,10 +95,8 @@ static void worker_finish_jobs(struct worker *w, struct job_queue *q)
     }
 }
 
-static int on_jobs_finished(sd_event_source *source, int fd, uint32_t events, void *context)
+static int on_jobs_finished(sd_event_source *, int fd, uint32_t, void *context)
 {
-    (void)source;
-    (void)events;
     struct worker *w = context;
     uint64_t count;
     ssize_t n = read(fd, &count, sizeof(count));

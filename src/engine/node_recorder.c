@@ -249,8 +249,7 @@ static void start_recorder_tick(struct node_recorder *r)
     sd_event_source_set_enabled(r->tick, SD_EVENT_ONESHOT);
 }
 
-static int on_node_recorder_tick(_unused_ sd_event_source *source, _unused_ uint64_t usec,
-                                 void *recorder)
+static int on_node_recorder_tick(sd_event_source *, uint64_t, void *recorder)
 {
     struct node_recorder *r = recorder;
     const struct node_recorder_options *o = &r->options;

@@ -24,8 +24,7 @@ void recorder_read_clock(const char *state_dir, struct incident_clock *ret)
                  (long long)(clock_boot_time_ns() / NS_PER_S));
 }
 
-static int on_recorder_timer(_unused_ sd_event_source *source, _unused_ uint64_t usec,
-                             void *context)
+static int on_recorder_timer(sd_event_source *, uint64_t, void *context)
 {
     struct recorder *r = context;
     r->timer_ms = INT64_MAX;

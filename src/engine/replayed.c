@@ -9,7 +9,7 @@
 /* The engine for a journal of clusport-replay. The past cannot be changed, so it stores nothing,
  * starts no program and watches nothing. */
 
-static int replayed_start(_unused_ struct engine *e, const struct engine_options *options)
+static int replayed_start(struct engine *, const struct engine_options *options)
 {
     const struct cluster *c = model_cluster(options->model);
     if (!c || !c->is_mirror)
@@ -19,25 +19,23 @@ static int replayed_start(_unused_ struct engine *e, const struct engine_options
     return 0;
 }
 
-static uint32_t replayed_request(_unused_ struct engine *e, _unused_ uint64_t number,
-                                 _unused_ const struct model_command *in)
+static uint32_t replayed_request(struct engine *, uint64_t, const struct model_command *)
 {
     return ERR_NOT_SUPPORTED;
 }
 
-static uint32_t replayed_preview(_unused_ struct engine *e, _unused_ const struct model_command *in,
-                                 _unused_ size_t count, _unused_ struct engine_preview *p)
+static uint32_t replayed_preview(struct engine *, const struct model_command *, size_t,
+                                 struct engine_preview *)
 {
     return ERR_NOT_SUPPORTED;
 }
 
-static char *replayed_describe_watch(_unused_ const struct engine *e,
-                                     _unused_ const char *resource_id)
+static char *replayed_describe_watch(const struct engine *, const char *)
 {
     return NULL;
 }
 
-static void replayed_do_nothing(_unused_ struct engine *e)
+static void replayed_do_nothing(struct engine *)
 {
 }
 

@@ -9,7 +9,7 @@
 
 /* SQLite calls this for each row of a scan. That takes half the time of returning each row to the
  * caller. */
-static void sql_is_wanted(sqlite3_context *call, _unused_ int count, sqlite3_value **arguments)
+static void sql_is_wanted(sqlite3_context *call, int, sqlite3_value **arguments)
 {
     const struct journal_archive_scan *scan = sqlite3_value_pointer(arguments[0], SCAN_POINTER);
     const char *json = sqlite3_value_blob(arguments[1]);

@@ -87,9 +87,8 @@ int journal_drop_import(struct journal *j)
     return r == -ENOSPC ? 0 : r; /* the next attempt may succeed */
 }
 
-static int import_execute(struct journal *j, const void *sql, struct journal_span *span)
+static int import_execute(struct journal *j, const void *sql, struct journal_span *)
 {
-    (void)span;
     return journal_execute(j, sql);
 }
 
@@ -235,24 +234,22 @@ static int insert_changes(struct journal *j, int count)
     return r;
 }
 
-static int import_rows(struct journal *j, const void *what, struct journal_span *span)
+static int import_rows(struct journal *j, const void *what, struct journal_span *)
 {
     struct reader in = *(const struct reader *)what;
     int r = 0;
-    (void)span;
     while (r == 0 && reader_left(&in) > 0)
         r = import_row(j, &in);
     return r;
 }
 
-static int import_changes(struct journal *j, const void *what, struct journal_span *span)
+static int import_changes(struct journal *j, const void *what, struct journal_span *)
 {
     struct journal_import *i = j->import;
     struct reader in = *(const struct reader *)what;
     static const struct buffer none;
     const struct buffer *before = &none;
     int r = 0;
-    (void)span;
     while (r == 0 && reader_left(&in) > 0) {
         int count = 0;
         for (; r == 0 && count < INSERTED_ROWS && reader_left(&in) > 0; count++) {
@@ -267,7 +264,7 @@ static int import_changes(struct journal *j, const void *what, struct journal_sp
     return r;
 }
 
-static int import_gap(struct journal *j, const void *what, _unused_ struct journal_span *span)
+static int import_gap(struct journal *j, const void *what, struct journal_span *)
 {
     struct reader in = *(const struct reader *)what;
     const uint64_t first = j->import->span.last + 1, next = reader_u64(&in);

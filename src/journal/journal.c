@@ -425,10 +425,9 @@ static int read_file_identity(const char *path, uint64_t *ret)
     return 0;
 }
 
-static int store_file_identity(struct journal *j, const void *file, struct journal_span *span)
+static int store_file_identity(struct journal *j, const void *file, struct journal_span *)
 {
     uint64_t known = 0;
-    (void)span;
     int r = journal_run_number(j, STATEMENT_GET_FILE, &known);
     if (r == 0)
         r = journal_run_with(j, STATEMENT_SET_FILE, *(const uint64_t *)file);
@@ -567,8 +566,7 @@ int journal_open(const char *path, const struct journal_options *options, struct
     return r;
 }
 
-static int write_nothing(_unused_ struct journal *j, _unused_ const void *what,
-                         _unused_ struct journal_span *span)
+static int write_nothing(struct journal *, const void *, struct journal_span *)
 {
     return 0;
 }

@@ -56,7 +56,7 @@ static int check_record(const void *record, size_t size, uint64_t proof)
 
 /* SQLite calls this for each row of a scan. That takes less time than returning each row to the
  * caller. */
-static void sql_ends_scan(sqlite3_context *call, _unused_ int count, sqlite3_value **arguments)
+static void sql_ends_scan(sqlite3_context *call, int, sqlite3_value **arguments)
 {
     struct journal_change_scan *scan = ((struct journal *)sqlite3_user_data(call))->scan;
     const void *record = sqlite3_value_blob(arguments[0]);

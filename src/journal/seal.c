@@ -274,11 +274,10 @@ int journal_guess_span(struct journal *j)
     return r == -EUCLEAN ? 0 : r;
 }
 
-static void on_sql_row_checksum(sqlite3_context *call, int count, sqlite3_value **values)
+static void on_sql_row_checksum(sqlite3_context *call, int, sqlite3_value **values)
 {
     const void *key = sqlite3_value_text(values[COLUMN_KEY]);
     const void *json = sqlite3_value_text(values[COLUMN_JSON]);
-    (void)count;
     if (!key || !json) {
         sqlite3_result_error_nomem(call);
         return;
@@ -290,9 +289,8 @@ static void on_sql_row_checksum(sqlite3_context *call, int count, sqlite3_value 
                                    (uint64_t)sqlite3_value_int64(values[COLUMN_ENTRY])));
 }
 
-int journal_seal_all(struct journal *j, const void *unused, struct journal_span *span)
+int journal_seal_all(struct journal *j, const void *, struct journal_span *span)
 {
-    (void)unused;
     int r = journal_errno(j->db, sqlite3_create_function(j->db, "row_checksum", 4, SQLITE_UTF8,
                                                          NULL, on_sql_row_checksum, NULL, NULL));
     if (r == 0)

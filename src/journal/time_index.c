@@ -34,7 +34,7 @@ int journal_note_time(struct journal *j, struct journal_span *span, const void *
     return r < 0 ? r : journal_add_run(j, change_peek_revision(record));
 }
 
-static int store_found_runs(struct journal *j, const void *what, _unused_ struct journal_span *span)
+static int store_found_runs(struct journal *j, const void *what, struct journal_span *)
 {
     const struct buffer *found = what;
     struct reader in = reader_over(found->data, found->size);

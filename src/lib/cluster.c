@@ -196,14 +196,12 @@ DWORD WINAPI SetClusterQuorumResource(HRESOURCE hResource, LPCWSTR lpszDeviceNam
                : error;
 }
 
-DWORD WINAPI RestoreClusterDatabase(LPCWSTR lpszPathName, BOOL bForce,
-                                    LPCWSTR lpszQuorumDriveLetter)
+DWORD WINAPI RestoreClusterDatabase(LPCWSTR lpszPathName, BOOL bForce, LPCWSTR)
 {
     API_CALL;
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct private_Restore a = {.is_forced = bForce != 0};
     struct session *session = NULL;
-    (void)lpszQuorumDriveLetter;
     DWORD error = api_text(lpszPathName, &a.path, &arena);
     if (error == ERROR_SUCCESS)
         error = session_open_local(NULL, &session);
@@ -314,10 +312,9 @@ DWORD WINAPI EvictClusterNode(HNODE hNode)
     return error == ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP ? ERROR_SUCCESS : error;
 }
 
-DWORD WINAPI EvictClusterNodeEx(HNODE hNode, DWORD dwTimeOut, HRESULT *phrCleanupStatus)
+DWORD WINAPI EvictClusterNodeEx(HNODE hNode, DWORD, HRESULT *phrCleanupStatus)
 {
     API_CALL;
-    (void)dwTimeOut;
     DWORD error = evict_cluster_node(hNode);
     if (phrCleanupStatus &&
         (error == ERROR_SUCCESS || error == ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP))

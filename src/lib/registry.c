@@ -95,13 +95,12 @@ HKEY WINAPI GetClusterResourceTypeKey(HCLUSTER hCluster, LPCWSTR lpszTypeName, R
 
 /* When this node has all changes committed in the cluster, it also has those of its own
  * programs. */
-LONG WINAPI ClusterRegSyncDatabase(HCLUSTER hCluster, DWORD flags)
+LONG WINAPI ClusterRegSyncDatabase(HCLUSTER hCluster, DWORD)
 {
     API_CALL;
     _cleanup_(object_unrefp) struct api_object *o = object_acquire(hCluster, LIB_HANDLE_CLUSTER);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct private_Sync a = {0};
-    (void)flags;
     return o ? (LONG)session_ask(o->session, &private_op_Sync, &a, &arena) : ERROR_INVALID_HANDLE;
 }
 
@@ -130,15 +129,13 @@ LONG WINAPI ClusterRegOpenKey(HKEY hKey, LPCWSTR lpszSubKey, REGSAM samDesired, 
 }
 
 LONG WINAPI ClusterRegCreateKey(HKEY hKey, LPCWSTR lpszSubKey, DWORD dwOptions, REGSAM samDesired,
-                                LPSECURITY_ATTRIBUTES lpSecurityAttributes, PHKEY phkResult,
-                                LPDWORD lpdwDisposition)
+                                LPSECURITY_ATTRIBUTES, PHKEY phkResult, LPDWORD lpdwDisposition)
 {
     API_CALL;
     _cleanup_(object_unrefp) struct api_object *parent = object_acquire(hKey, LIB_HANDLE_KEY);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     char *subkey = NULL;
     void *key = NULL;
-    (void)lpSecurityAttributes;
     if (!parent)
         return ERROR_INVALID_HANDLE;
     DWORD error = phkResult ? api_text(lpszSubKey, &subkey, &arena) : ERROR_INVALID_PARAMETER;

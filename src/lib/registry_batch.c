@@ -338,14 +338,13 @@ LONG WINAPI ClusterRegReadBatchAddCommand(HREGREADBATCH hRegReadBatch, LPCWSTR w
     return (LONG)error;
 }
 
-LONG WINAPI ClusterRegCloseReadBatchEx(HREGREADBATCH hRegReadBatch, DWORD flags,
+LONG WINAPI ClusterRegCloseReadBatchEx(HREGREADBATCH hRegReadBatch, DWORD,
                                        HREGREADBATCHREPLY *phRegReadBatchReply)
 {
     API_CALL;
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct cmrp_ExecuteReadBatch a = {0};
     void *reply = NULL;
-    (void)flags;
     if (!phRegReadBatchReply)
         return ERROR_INVALID_PARAMETER;
     _cleanup_(batch_unrefp) struct batch *b = batch_remove(hRegReadBatch, LIB_HANDLE_READ_BATCH);

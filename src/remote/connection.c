@@ -174,13 +174,11 @@ static void on_client_ready(struct stream *s, bool has_input)
     remote_connection_continue(c);
 }
 
-static int on_state_timeout(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_state_timeout(sd_event_source *, uint64_t, void *userdata)
 {
     struct remote_connection *c = userdata;
     const unsigned seconds = c->remote->options.login_timeout_s;
 
-    (void)source;
-    (void)usec;
     if (c->state == REMOTE_LOOKING_UP) {
         admission_refuse(c, KERBEROS_FAULT_UNAVAILABLE,
                          "the node has not found the user's local name and reached clusportd "

@@ -80,22 +80,19 @@ static void enforce_connection_limits(struct remote *remote)
     remote_connection_destroy(victim);
 }
 
-static int on_listener_pause_end(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_listener_pause_end(sd_event_source *, uint64_t, void *userdata)
 {
     struct remote_listener *l = userdata;
 
-    (void)source;
-    (void)usec;
     sd_event_source_set_enabled(l->io, SD_EVENT_ON);
     return 0;
 }
 
-static int on_listener_ready(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_listener_ready(sd_event_source *source, int fd, uint32_t, void *userdata)
 {
     struct remote_listener *l = userdata;
     int r = 0;
 
-    (void)events;
     for (unsigned i = 0; r == 0 && i < ACCEPTS_AT_A_TIME; i++) {
         union ip_address peer = {.v6 = {0}};
         socklen_t size = sizeof(peer);

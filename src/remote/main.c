@@ -10,12 +10,10 @@
 
 #define EXIT_USAGE 2
 
-static int on_remote_signal(sd_event_source *source, const struct signalfd_siginfo *info,
-                            void *userdata)
+static int on_remote_signal(sd_event_source *, const struct signalfd_siginfo *info, void *userdata)
 {
     struct remote *remote = userdata;
 
-    (void)source;
     if (info->ssi_signo == SIGHUP) {
         acceptor_check_keytab(&remote->acceptor);
         return 0;

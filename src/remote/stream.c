@@ -16,8 +16,7 @@ void stream_set_serve(struct stream_set *set)
     set->ready_count = 0;
 }
 
-static int on_streams_ready(_unused_ sd_event_source *source, _unused_ int fd,
-                            _unused_ uint32_t events, void *userdata)
+static int on_streams_ready(sd_event_source *, int, uint32_t, void *userdata)
 {
     stream_set_serve(userdata);
     return 0;

@@ -75,9 +75,8 @@ static void center_leads(GHashTable *leads)
             &i, GINT_TO_POINTER((int)CLAMP(GPOINTER_TO_INT(lead) - middle, -INT32_MAX, INT32_MAX)));
 }
 
-static gboolean is_clock_right(void *node, void *lead, void *unused)
+static gboolean is_clock_right(void *, void *lead, void *)
 {
-    (void)node, (void)unused;
     return !lead;
 }
 

@@ -59,9 +59,8 @@ static void on_file_found(const struct found_file *file, void *inputs)
     show_replay_progress("reading: %u files", in->all->len);
 }
 
-static void on_log_line_found(const struct found_line *line, void *inputs)
+static void on_log_line_found(const struct found_line *line, void *)
 {
-    (void)inputs;
     spool_add(spooled_logs, line);
 }
 

@@ -39,9 +39,8 @@ static bool read_running_cib(struct inputs *in)
     return in->all->len > 0;
 }
 
-static void on_own_log_found(const struct found_file *file, void *logs)
+static void on_own_log_found(const struct found_file *, void *)
 {
-    (void)file, (void)logs;
 }
 
 static void on_own_log_line(const struct found_line *line, void *logs)

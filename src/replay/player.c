@@ -44,7 +44,7 @@ static void on_replayed_cause(void *player, json_t *line)
     p->answer = line;
 }
 
-static int64_t on_replayed_silence(void *player, _unused_ bool had_link)
+static int64_t on_replayed_silence(void *player, bool)
 {
     const struct player *p = player;
     return p->silence_ms;

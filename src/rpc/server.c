@@ -31,9 +31,8 @@ static void listener_destroy(struct listener *l)
     free(l);
 }
 
-static bool is_privileged_client(void *context, const struct principal *client)
+static bool is_privileged_client(void *, const struct principal *client)
 {
-    (void)context;
     return client->privileged;
 }
 
@@ -138,12 +137,10 @@ static void pause_listener(struct listener *l, int error)
         sd_event_source_set_enabled(l->io, SD_EVENT_OFF);
 }
 
-static int on_listener_pause_ended(sd_event_source *source, uint64_t usec, void *userdata)
+static int on_listener_pause_ended(sd_event_source *, uint64_t, void *userdata)
 {
     struct listener *l = userdata;
 
-    (void)source;
-    (void)usec;
     open_spare_fd(l->server);
     sd_event_source_set_enabled(l->io, SD_EVENT_ON);
     return 0;
@@ -178,15 +175,13 @@ static void admit_connection(struct rpc_server *s, struct rpc_transport *t)
     principal_unref(client);
 }
 
-static int on_listener_readable(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_listener_readable(sd_event_source *, int fd, uint32_t, void *userdata)
 {
     struct listener *l = userdata;
     struct rpc_transport *t;
 
     open_spare_fd(l->server); /* a refused connection may have been closed only now */
     int accepted = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK), error = errno;
-    (void)source;
-    (void)events;
     if (accepted < 0) {
         bool gone = error == EAGAIN || error == EINTR || error == ECONNABORTED;
         bool full = error == EMFILE || error == ENFILE;

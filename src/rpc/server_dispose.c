@@ -29,9 +29,8 @@ static struct disposal *open_ones, **last_open = &open_ones, *closed_ones;
 static unsigned begun;  /* number of descriptors that were taken from the list */
 static unsigned closer; /* number of the thread that takes them */
 
-static void on_linger_signal(int signal)
+static void on_linger_signal(int)
 {
-    (void)signal;
 }
 
 /* Closes a descriptor while a timer sends signals. They end a wait for lingering data, also that of

@@ -34,16 +34,13 @@ static int compare_turns(const void *a, const void *b)
 
 /* A connection that is not served now is reported again. Serving one may destroy it, but no
  * other. */
-static int on_connections_ready(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_connections_ready(sd_event_source *, int fd, uint32_t, void *)
 {
     struct epoll_event ready[MAX_AT_ONCE];
     struct turn turns[MAX_AT_ONCE];
     const int64_t begun = clock_now_ns(CLOCK_MONOTONIC);
     int count = epoll_wait(fd, ready, MAX_AT_ONCE, 0);
 
-    (void)source;
-    (void)events;
-    (void)userdata;
     for (int i = 0; i < count; i++) {
         struct connection *c = ready[i].data.ptr;
         turns[i] = (struct turn){

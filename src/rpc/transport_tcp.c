@@ -62,9 +62,8 @@ static ssize_t tcp_send(struct rpc_transport *t, const void *data, size_t size, 
     return n < 0 ? -errno : n;
 }
 
-static int tcp_take_descriptor(struct rpc_transport *t)
+static int tcp_take_descriptor(struct rpc_transport *)
 {
-    (void)t;
     return -1;
 }
 

@@ -77,8 +77,7 @@ static void report_missing_limiter(const char *error)
                 log_quote("a daemon that writes to its agent's output can fill /run"));
 }
 
-static int on_limiter_exit(sd_event_source *source, _unused_ int fd, _unused_ uint32_t events,
-                           void *options)
+static int on_limiter_exit(sd_event_source *source, int, uint32_t, void *options)
 {
     sd_event *loop = sd_event_source_get_event(source);
 

@@ -252,11 +252,10 @@ static uint32_t backup_submit(struct request *r, const char *folder, bool is_for
 }
 
 /* Starts the backup. A node that cannot reach the others saves the state that it has. */
-static void on_backup_synced(struct pipeline_wait *w, uint32_t error)
+static void on_backup_synced(struct pipeline_wait *w, uint32_t)
 {
     struct request *r = container_of(w, struct request, flight.wait);
     const struct cmrp_BackupClusterDatabase *a = r->args;
-    (void)error;
     uint32_t code = backup_submit(r, a->path, false, run_backup, on_backup_done);
     if (code != REQUEST_PENDING)
         request_reply(r, code);

@@ -54,7 +54,7 @@ static void run_read_ahead(struct worker_job *w)
     a->history = journal_history(r->journal);
 }
 
-static void finish_read_ahead(_unused_ struct worker_job *w)
+static void finish_read_ahead(struct worker_job *)
 {
 }
 

@@ -228,10 +228,8 @@ static void stop_or_shut_down(void *context, bool machine_shuts_down)
     pipeline_shut_down(s->pipeline);
 }
 
-static int on_service_signal(sd_event_source *source, const struct signalfd_siginfo *info,
-                             void *context)
+static int on_service_signal(sd_event_source *, const struct signalfd_siginfo *info, void *context)
 {
-    (void)source;
     struct service *s = context;
     if (info->ssi_signo == SIGHUP) {
         reload_configuration(s);
@@ -250,22 +248,16 @@ static int on_service_signal(sd_event_source *source, const struct signalfd_sigi
     return 0;
 }
 
-static int on_child_ended(sd_event_source *source, const struct signalfd_siginfo *info,
-                          void *context)
+static int on_child_ended(sd_event_source *, const struct signalfd_siginfo *, void *)
 {
-    (void)source;
-    (void)info;
-    (void)context;
     child_reap_orphans();
     return 0;
 }
 
 /* Raises signals again that the loop has read but not handled when it ends. They are blocked, so a
  * service that starts again in this process gets them. */
-static int on_loop_exit(sd_event_source *source, void *context)
+static int on_loop_exit(sd_event_source *, void *)
 {
-    (void)source;
-    (void)context;
     for (size_t i = 0; i < ARRAY_SIZE(handled_signals); i++)
         if (sd_event_source_get_pending(signal_sources[i]) > 0)
             raise(handled_signals[i]);

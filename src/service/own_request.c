@@ -53,11 +53,10 @@ static void own_request_send(struct own_request *o)
         on_own_request_ended(&o->flight.wait, code);
 }
 
-static int on_own_requests_due(sd_event_source *source, uint64_t usec, void *context)
+static int on_own_requests_due(sd_event_source *, uint64_t, void *context)
 {
     struct service *s = context;
     struct own_request *o = TAKE_PTR(s->own_requests);
-    (void)source, (void)usec;
     s->own_again = sd_event_source_disable_unref(s->own_again);
     while (o) {
         struct own_request *next = o->next;

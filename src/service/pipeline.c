@@ -195,10 +195,8 @@ static void update_refusal(struct pipeline *p, bool has_sought)
 
 /* Puts the cluster's row into the open batch, so that the next commit tests the disk and looks for
  * room. */
-static int on_disk_retry(sd_event_source *source, uint64_t now, void *context)
+static int on_disk_retry(sd_event_source *, uint64_t, void *context)
 {
-    (void)source;
-    (void)now;
     struct pipeline *p = context;
     const bool is_running = p->phase == PHASE_RUNNING && !p->error;
     if (!is_running && p->phase != PHASE_REFUSING)
@@ -295,10 +293,9 @@ bool pipeline_withdraw_if_begun(struct pipeline *p, struct pipeline_request *r)
     return true;
 }
 
-static void on_observation_ended(struct pipeline_wait *w, uint32_t error)
+static void on_observation_ended(struct pipeline_wait *w, uint32_t)
 {
     struct pipeline_request *r = container_of(w, struct pipeline_request, wait);
-    (void)error;
     free(r->reason);
     free(r);
 }
@@ -476,9 +473,8 @@ static void hide_new_secrets(struct pipeline *p)
 
 /* Runs after each event that the loop dispatched, and commits all that happened since the last
  * commit. If nothing has to be stored, the batch is done at once. */
-static int submit_batch(sd_event_source *source, void *context)
+static int submit_batch(sd_event_source *, void *context)
 {
-    (void)source;
     struct pipeline *p = context;
     pipeline_send_sync(p);
     pipeline_vouch(p);

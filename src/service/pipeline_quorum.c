@@ -39,10 +39,9 @@ static void answer_waits(struct pipeline_wait *w, uint32_t code)
     }
 }
 
-static void on_sync_ended(struct replication_request *q, uint32_t code, const char *reason)
+static void on_sync_ended(struct replication_request *q, uint32_t code, const char *)
 {
     struct pipeline *p = container_of(q, struct pipeline, sync);
-    (void)reason;
     if (!code && p->wakefulness == SYNCS_AFTER_FREEZE)
         p->wakefulness = STAYED_AWAKE;
     answer_waits(TAKE_PTR(p->syncing), code);

@@ -82,7 +82,7 @@ static int on_sound_object(void *batch, enum object_type type, const char *key, 
     return journal_batch_put(batch, type, key, json, size);
 }
 
-static int on_damaged_object(_unused_ void *batch, const char *damage)
+static int on_damaged_object(void *, const char *damage)
 {
     print_recovery_line(stdout, "discarded: %s", damage);
     return 0;

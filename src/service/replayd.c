@@ -21,11 +21,11 @@
  * program of its own so that it knows nothing of this machine, and can be installed without the
  * service. */
 
-static void ignore_readiness(_unused_ void *context)
+static void ignore_readiness(void *)
 {
 }
 
-static void end_serving(void *context, _unused_ int error)
+static void end_serving(void *context, int)
 {
     const struct service *s = context;
     sd_event_exit(s->loop, EXIT_FAILURE);

@@ -294,7 +294,7 @@ static void on_beginning_durable(struct pipeline_wait *w, uint32_t error)
 
 /* A command that has not begun may still be refused or lost. So its caller gets no answer now, and
  * times out. */
-static int on_pending_due(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *context)
+static int on_pending_due(sd_event_source *, uint64_t, void *context)
 {
     struct request *r = context;
     r->pending_timer = sd_event_source_disable_unref(r->pending_timer);
@@ -347,8 +347,7 @@ static void request_submit(struct request *r, struct model_command *command)
     request_answer(r, code);
 }
 
-static void on_disks_guarded(struct request *r, struct model_command *command,
-                             _unused_ size_t count, _unused_ void *context)
+static void on_disks_guarded(struct request *r, struct model_command *command, size_t, void *)
 {
     replica_guard_check(r, command, request_submit);
 }

@@ -49,10 +49,9 @@ static const char *read_state_reply(sd_bus_message *m)
     return state;
 }
 
-static int on_system_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_system_state(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     const struct shutdown *s = userdata;
-    (void)error;
     s->answer(s->context, strcmp(read_state_reply(m), "stopping") == 0);
     return 0;
 }
@@ -80,10 +79,8 @@ int shutdown_ask(sd_event *loop, void (*answer)(void *context, bool shuts_down),
     return 0;
 }
 
-static int on_hold_due(sd_event_source *source, uint64_t now, void *context)
+static int on_hold_due(sd_event_source *source, uint64_t, void *)
 {
-    (void)now;
-    (void)context;
     sd_notify(0, HOLD);
     sd_event_source_set_time_relative(source, HOLD_EVERY_USEC);
     sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
@@ -95,11 +92,10 @@ void shutdown_hold(struct shutdown *s)
     sd_event_add_time_relative(s->loop, &s->hold, CLOCK_MONOTONIC, 0, 0, on_hold_due, s);
 }
 
-static int on_pacemaker_unit_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_pacemaker_unit_state(sd_bus_message *m, void *userdata, sd_bus_error *)
 {
     struct shutdown *s = userdata;
     const char *state = read_state_reply(m);
-    (void)error;
     if (strcmp(state, "deactivating") == 0 ||
         (strcmp(state, "active") == 0 && s->polls++ < MAX_POLLS_BEFORE_STOP)) {
         sd_event_source_set_time_relative(s->poll, POLL_EVERY_USEC);
@@ -110,11 +106,9 @@ static int on_pacemaker_unit_state(sd_bus_message *m, void *userdata, sd_bus_err
     return 0;
 }
 
-static int on_pacemaker_poll_due(sd_event_source *source, uint64_t now, void *context)
+static int on_pacemaker_poll_due(sd_event_source *, uint64_t, void *context)
 {
     struct shutdown *s = context;
-    (void)source;
-    (void)now;
     if (ask_for_state(s, SYSTEMD_PATH "/unit/pacemaker_2eservice", "org.freedesktop.systemd1.Unit",
                       "ActiveState", on_pacemaker_unit_state) < 0)
         s->done(s->context);

@@ -68,11 +68,10 @@ static void accept_stored_states(struct model *m)
         model_record_verified(m, e->value, true);
 }
 
-static int print_model_status(struct model *m, const struct options *o)
+static int print_model_status(struct model *m, const struct options *)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
     size_t count, at = 0;
-    (void)o;
     accept_stored_states(m);
     int r = model_snapshot(m, &records, &count);
     while (r == 0 && at < records.size) {

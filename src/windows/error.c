@@ -92,16 +92,13 @@ static const char *message_end(DWORD flags)
     return flags & FORMAT_MESSAGE_MAX_WIDTH_MASK ? " " : "\r\n";
 }
 
-DWORD WINAPI FormatMessageW(DWORD dwFlags, LPCVOID lpSource, DWORD dwMessageId, DWORD dwLanguageId,
-                            LPWSTR lpBuffer, DWORD nSize, va_list *Arguments)
+DWORD WINAPI FormatMessageW(DWORD dwFlags, LPCVOID, DWORD dwMessageId, DWORD, LPWSTR lpBuffer,
+                            DWORD nSize, va_list *)
 {
     API_CALL;
     _cleanup_(buffer_fini) struct buffer text = {0};
     const char *message = find_message(dwFlags, dwMessageId, lpBuffer);
 
-    (void)lpSource;
-    (void)dwLanguageId;
-    (void)Arguments;
     if (!message)
         return 0;
     if (wide_append(&text, message, false) < 0 ||
@@ -111,16 +108,13 @@ DWORD WINAPI FormatMessageW(DWORD dwFlags, LPCVOID lpSource, DWORD dwMessageId, 
                                   lpBuffer, nSize);
 }
 
-DWORD WINAPI FormatMessageA(DWORD dwFlags, LPCVOID lpSource, DWORD dwMessageId, DWORD dwLanguageId,
-                            LPSTR lpBuffer, DWORD nSize, va_list *Arguments)
+DWORD WINAPI FormatMessageA(DWORD dwFlags, LPCVOID, DWORD dwMessageId, DWORD, LPSTR lpBuffer,
+                            DWORD nSize, va_list *)
 {
     API_CALL;
     const char *message = find_message(dwFlags, dwMessageId, lpBuffer);
     _cleanup_free_ char *text = NULL;
 
-    (void)lpSource;
-    (void)dwLanguageId;
-    (void)Arguments;
     if (!message)
         return 0;
     text = text_format("%s%s", message, message_end(dwFlags));

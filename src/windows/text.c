@@ -50,12 +50,11 @@ static int compare_wide(const WCHAR *a, const WCHAR *b, bool fold)
     return compare_counted(a, wide_length(a), b, wide_length(b), fold);
 }
 
-int WINAPI CompareStringW(LCID Locale, DWORD dwCmpFlags, LPCWSTR lpString1, int cchCount1,
+int WINAPI CompareStringW(LCID, DWORD dwCmpFlags, LPCWSTR lpString1, int cchCount1,
                           LPCWSTR lpString2, int cchCount2)
 {
     const DWORD ignore_case = NORM_IGNORECASE | LINGUISTIC_IGNORECASE;
 
-    (void)Locale;
     if ((dwCmpFlags & ~(ignore_case | SORT_STRINGSORT)) || (!lpString1 && cchCount1 != 0) ||
         (!lpString2 && cchCount2 != 0)) {
         SetLastError(ERROR_INVALID_PARAMETER);

@@ -101,7 +101,7 @@ static int thread_start(struct thread *t, size_t stack_size, bool is_reservation
     return r;
 }
 
-HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttributes, SIZE_T dwStackSize,
+HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES, SIZE_T dwStackSize,
                            LPTHREAD_START_ROUTINE lpStartAddress, LPVOID lpParameter,
                            DWORD dwCreationFlags, LPDWORD lpThreadId)
 {
@@ -111,7 +111,6 @@ HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttributes, SIZE_T dwSt
     DWORD id;
     void *handle;
 
-    (void)lpThreadAttributes;
     if (!lpStartAddress || (dwCreationFlags & ~(DWORD)STACK_SIZE_PARAM_IS_A_RESERVATION)) {
         SetLastError(lpStartAddress ? ERROR_NOT_SUPPORTED : ERROR_INVALID_PARAMETER);
         return NULL;

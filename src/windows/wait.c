@@ -31,14 +31,13 @@ static void sync_release(struct handle_object *o)
     free(s);
 }
 
-HANDLE WINAPI CreateEventW(LPSECURITY_ATTRIBUTES lpEventAttributes, BOOL bManualReset,
-                           BOOL bInitialState, LPCWSTR lpName)
+HANDLE WINAPI CreateEventW(LPSECURITY_ATTRIBUTES, BOOL bManualReset, BOOL bInitialState,
+                           LPCWSTR lpName)
 {
     API_CALL;
     struct sync *s;
     void *handle;
 
-    (void)lpEventAttributes;
     if (lpName) {
         SetLastError(ERROR_NOT_SUPPORTED);
         return NULL;

@@ -34,7 +34,7 @@ static size_t wide_encode(uint32_t c, WCHAR out[2])
 
 /* Decodes the code point at s, which has at least one WCHAR. Returns the number of WCHARs used, or
  * 0 if they are invalid. `left` may be larger than the text if that ends with a NUL. */
-static size_t wide_decode(const WCHAR *s, size_t left, uint32_t *ret)
+static size_t wide_decode(const WCHAR *s, [[maybe_unused]] size_t left, uint32_t *ret)
 {
     uint32_t c = (uint32_t)s[0];
 
@@ -43,8 +43,6 @@ static size_t wide_decode(const WCHAR *s, size_t left, uint32_t *ret)
         *ret = 0x10000 + ((c - 0xd800) << 10) + ((uint32_t)s[1] - 0xdc00);
         return 2;
     }
-#else
-    (void)left;
 #endif
     if (IS_HIGH_SURROGATE(c) || IS_LOW_SURROGATE(c) || c > 0x10ffff)
         return 0;

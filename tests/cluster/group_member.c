@@ -23,25 +23,22 @@ static void print_ids(const char *what, const uint32_t *ids, size_t count)
         printf(" %u", ids[i]);
 }
 
-static void on_members(void *context, const uint32_t *nodes, size_t count, const uint32_t *ended,
+static void on_members(void *, const uint32_t *nodes, size_t count, const uint32_t *ended,
                        size_t ended_count)
 {
-    (void)context;
     print_ids("members", nodes, count);
     print_ids(" ended", ended, ended_count);
     puts("");
 }
 
-static void on_ring(void *context, const uint32_t *nodes, size_t count)
+static void on_ring(void *, const uint32_t *nodes, size_t count)
 {
-    (void)context;
     print_ids("ring", nodes, count);
     puts("");
 }
 
-static void on_message(void *context, uint32_t node, const void *data, size_t size)
+static void on_message(void *, uint32_t node, const void *data, size_t size)
 {
-    (void)context;
     if (size > 100)
         printf("big %u %zu %s\n", node, size,
                memcmp(data, (const char *)data + 1, size - 1) == 0 ? "whole" : "damaged");
@@ -49,9 +46,8 @@ static void on_message(void *context, uint32_t node, const void *data, size_t si
         printf("message %u %.*s\n", node, (int)size, (const char *)data);
 }
 
-static void on_lost(void *context)
+static void on_lost(void *)
 {
-    (void)context;
     puts("lost");
 }
 

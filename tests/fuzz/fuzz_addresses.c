@@ -10,9 +10,8 @@
 
 /* The input is the file of clusters. Each address that it lists must be one that the library can parse again. */
 
-void reason_printf(const char *format, ...)
+void reason_printf(const char *, ...)
 {
-    (void)format;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

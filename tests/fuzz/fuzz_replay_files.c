@@ -27,9 +27,8 @@ static void read_fuzzed_votes(const char *conf)
     CHECK(corosync_conf_read_timing(conf, 2).membership_ms >= 0);
 }
 
-static void on_fuzzed_file_found(const struct found_file *file, void *context)
+static void on_fuzzed_file_found(const struct found_file *file, void *)
 {
-    (void)context;
     CHECK(g_utf8_validate(file->name, -1, NULL) && file->number >= 0);
     CHECK(file->text || (file->kind != FOUND_CIB && file->kind != FOUND_COROSYNC));
     if (!file->text)
@@ -41,9 +40,8 @@ static void on_fuzzed_file_found(const struct found_file *file, void *context)
         CHECK(g_str_has_prefix(file->text, "<cib"));
 }
 
-static void on_fuzzed_line_found(const struct found_line *line, void *context)
+static void on_fuzzed_line_found(const struct found_line *line, void *)
 {
-    (void)context;
     CHECK(line->number > 0 && !memchr(line->text, '\n', line->size));
 }
 

@@ -24,16 +24,13 @@ static void answer(struct rpc_call *call, void *args)
     rpc_reply(call);
 }
 
-static bool nobody_is_trusted(void *context, const struct principal *client)
+static bool nobody_is_trusted(void *, const struct principal *)
 {
-    (void)context;
-    (void)client;
     return false;
 }
 
-static void close_here(struct account *sender, int fd)
+static void close_here(struct account *, int fd)
 {
-    (void)sender;
     close(fd);
 }
 

@@ -437,9 +437,8 @@ static void keep_write(void *context, const struct replica_write *w)
     n->writes = w != NULL;
 }
 
-static void drop_entry(void *context, struct entry *e)
+static void drop_entry(void *, struct entry *e)
 {
-    (void)context;
     entries_free(e);
 }
 

@@ -15,9 +15,8 @@ static struct frozen_timer {
 } timers[512];
 static size_t used;
 
-WRAP(int, sd_event_now, sd_event *loop, clockid_t clock, uint64_t *ret)
+WRAP(int, sd_event_now, sd_event *, clockid_t, uint64_t *ret)
 {
-    (void)loop, (void)clock;
     *ret = frozen_clock_us();
     return 0;
 }
@@ -36,10 +35,9 @@ WRAP(int, sd_event_source_set_time_relative, sd_event_source *source, uint64_t u
     return __wrap_sd_event_source_set_time(source, frozen_clock_us() + usec);
 }
 
-static int on_frozen_timer(sd_event_source *source, uint64_t usec, void *context)
+static int on_frozen_timer(sd_event_source *source, uint64_t, void *context)
 {
     const struct frozen_timer *t = context;
-    (void)usec;
     return t->handler(source, t->due_us, t->context);
 }
 
@@ -49,10 +47,9 @@ static void on_frozen_timer_freed(void *context)
 }
 
 WRAP(int, sd_event_add_time, sd_event *loop, sd_event_source **ret, clockid_t clock, uint64_t usec,
-     uint64_t accuracy, sd_event_time_handler_t handler, void *context)
+     uint64_t, sd_event_time_handler_t handler, void *context)
 {
     struct frozen_timer *t = timers;
-    (void)accuracy;
     while (t < timers + used && t->source)
         t++;
     assert_true(t < timers + ARRAY_SIZE(timers));

@@ -33,10 +33,9 @@ static void signal_more(const struct group *g)
     (void)n;
 }
 
-static int lone_join(const char *name, const struct group_events *events, void *context,
+static int lone_join(const char *, const struct group_events *events, void *context,
                      struct group **ret)
 {
-    (void)name;
     struct group *g = calloc(1, sizeof(*g));
     if (!g)
         return -ENOMEM;
@@ -95,15 +94,13 @@ static int lone_send(struct group *g, const struct iovec *parts, size_t count)
     return 0;
 }
 
-static uint32_t lone_self(const struct group *g)
+static uint32_t lone_self(const struct group *)
 {
-    (void)g;
     return 1;
 }
 
-static int lone_configured(struct group *g, struct group_node *nodes, size_t max)
+static int lone_configured(struct group *, struct group_node *nodes, size_t max)
 {
-    (void)g;
     if (max > 0) {
         nodes[0] = (struct group_node){.id = 1};
         snprintf(nodes[0].name, sizeof(nodes[0].name), "node1");

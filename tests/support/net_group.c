@@ -48,13 +48,12 @@ static void net_leave(struct group *g)
     free(g);
 }
 
-static int net_join(const char *name, const struct group_events *events, void *context,
+static int net_join(const char *, const struct group_events *events, void *context,
                     struct group **ret)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const int size = FRAME_SIZE;
     const char *folder = getenv("TEST_NETWORK");
-    (void)name;
     snprintf(address.sun_path, sizeof(address.sun_path), "%s/%u", folder ? folder : "",
              (unsigned)number_of("TEST_NODE"));
     struct group *g = calloc(1, sizeof(*g));
@@ -127,16 +126,14 @@ static int net_send(struct group *g, const struct iovec *parts, size_t count)
     return errno == EAGAIN || errno == EMSGSIZE ? -errno : -ENOTCONN;
 }
 
-static uint32_t net_self(const struct group *g)
+static uint32_t net_self(const struct group *)
 {
-    (void)g;
     return number_of("TEST_NODE");
 }
 
-static int net_configured(struct group *g, struct group_node *nodes, size_t max)
+static int net_configured(struct group *, struct group_node *nodes, size_t max)
 {
     const uint32_t count = number_of("TEST_NODES");
-    (void)g;
     for (uint32_t i = 0; i < count && i < max; i++) {
         nodes[i] = (struct group_node){.id = i + 1};
         snprintf(nodes[i].name, sizeof(nodes[i].name), "node%u", (unsigned)i + 1);

@@ -397,15 +397,13 @@ static uint32_t handle_evict_node(struct failover *f, const struct model_command
                                                : ERR_CLUSTER_NODE_NOT_FOUND;
 }
 
-static uint32_t handle_set_maintenance_mode(_unused_ struct failover *f,
-                                            _unused_ const struct model_command *in)
+static uint32_t handle_set_maintenance_mode(struct failover *, const struct model_command *)
 {
     return ERR_NOT_SUPPORTED;
 }
 
 /* With one node there is nothing to compute. */
-static uint32_t handle_await_forecast(_unused_ struct failover *f,
-                                      _unused_ const struct model_command *in)
+static uint32_t handle_await_forecast(struct failover *, const struct model_command *)
 {
     return ERR_SUCCESS;
 }

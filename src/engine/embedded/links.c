@@ -453,7 +453,7 @@ static int sync_links(struct links *l)
     return 0;
 }
 
-static int on_netlink_readable(sd_event_source *source, int fd, uint32_t events, void *userdata)
+static int on_netlink_readable(sd_event_source *, int fd, uint32_t, void *userdata)
 {
     struct links *l = userdata;
     alignas(struct nlmsghdr) char buffer[MESSAGES_SIZE];
@@ -461,8 +461,6 @@ static int on_netlink_readable(sd_event_source *source, int fd, uint32_t events,
     ssize_t n;
     int r;
 
-    (void)source;
-    (void)events;
     while ((n = recv(fd, buffer, sizeof(buffer), 0)) > 0 || (n < 0 && errno == ENOBUFS)) {
         missed |= n < 0;
         /* After a gap in the events all links are read again. */

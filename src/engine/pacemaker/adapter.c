@@ -100,11 +100,9 @@ static void kill_hung_adapter(struct adapter_process *a)
     a->silence = (struct silence){0};
 }
 
-static int on_adapter_tick(sd_event_source *source, uint64_t now, void *context)
+static int on_adapter_tick(sd_event_source *, uint64_t, void *context)
 {
     struct adapter_process *a = context;
-    (void)now;
-    (void)source;
     start_adapter_tick(a);
     if (++a->unheard_ticks >= OVERDUE_TICKS)
         set_adapter_lag(a, true);
@@ -198,13 +196,10 @@ int adapter_send(struct adapter_process *a, const struct buffer *line)
 
 /* ---- the process ---- */
 
-static int on_exit_of_adapter(sd_event_source *source, int fd, uint32_t events, void *context)
+static int on_exit_of_adapter(sd_event_source *, int, uint32_t, void *context)
 {
     struct adapter_process *a = context;
     siginfo_t info = {0};
-    (void)source;
-    (void)fd;
-    (void)events;
     child_reap(a->pid, &info);
     log_warning("adapter_ended %s=%d consequence=%s",
                 info.si_code == CLD_EXITED ? "exit_code" : "signal", info.si_status,
@@ -268,11 +263,9 @@ static int spawn_adapter(struct adapter_process *a)
     return r;
 }
 
-static int on_adapter_retry(sd_event_source *source, uint64_t now, void *context)
+static int on_adapter_retry(sd_event_source *, uint64_t, void *context)
 {
     struct adapter_process *a = context;
-    (void)source;
-    (void)now;
     int r = spawn_adapter(a);
     if (r < 0) {
         log_error("adapter_not_started program=%s error=%s", log_quote(a->program),

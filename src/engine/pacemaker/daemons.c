@@ -94,8 +94,7 @@ static void run_daemon_search(struct worker_job *work)
 
 /* ---- on the loop ---- */
 
-static int on_daemon_end(_unused_ sd_event_source *source, int fd, _unused_ uint32_t events,
-                         void *daemon)
+static int on_daemon_end(sd_event_source *, int fd, uint32_t, void *daemon)
 {
     struct watched_daemon *w = daemon;
     struct daemons *d = w->all;

@@ -103,14 +103,13 @@ static int list_losses(const struct local_watch *w, struct property_table *losse
 
 /* Compares the model with the losses until both have none. This repairs commands that were lost,
  * follows WatchResources, and removes the notes of an earlier run of the service. */
-static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_watch)
+static int on_losses_due(sd_event_source *, uint64_t, void *local_watch)
 {
     struct local_watch *w = local_watch;
     const struct engine_options *o = w->options;
     const struct node *own = model_node(o->model, o->node_name);
     _cleanup_(property_table_fini) struct property_table losses = {0};
     _cleanup_(buffer_fini) struct buffer list = {0};
-    (void)source, (void)usec;
     const int count = list_losses(w, &losses);
     const bool is_listed = count >= 0 && property_list_encode(&losses, &list) == 0;
     const bool must_tell = w->has_news || (own && !model_shows_losses(o->model, own, &losses));

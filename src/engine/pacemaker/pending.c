@@ -511,7 +511,7 @@ static void pending_give_up(struct pacemaker *p, struct pending_request *q)
                  "it continues as soon as Pacemaker accepts changes again");
 }
 
-static int on_pending_tick(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *engine)
+static int on_pending_tick(sd_event_source *, uint64_t, void *engine)
 {
     struct pacemaker *p = engine;
     struct pending_request *q;

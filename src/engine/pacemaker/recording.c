@@ -153,7 +153,7 @@ void record_lost_view(struct pacemaker *p)
 
 /* While the only node that could lead is paused, nobody records anything. It may lead only
  * afterwards. */
-static void record_last_pause(struct pacemaker *p, _unused_ const json_t *line)
+static void record_last_pause(struct pacemaker *p, const json_t *)
 {
     if (p->unpaused_ns > 0)
         incidents_note_pause(p->recorder.tracker, p->options->node_name, p->paused_ns,

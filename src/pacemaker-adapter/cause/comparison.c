@@ -78,9 +78,8 @@ static void compare_membership(struct comparison *c)
 
 /* ---- rules with dates ---- */
 
-static bool holds_as_given(const xmlNode *expression, const void *holds)
+static bool holds_as_given(const xmlNode *, const void *holds)
 {
-    (void)expression;
     return *(const bool *)holds;
 }
 

@@ -41,9 +41,8 @@ static void note_resource_id(struct operations *all, const struct cib_resource *
         g_hash_table_insert(all->ids, g_strconcat(r->id, "@", r->nodes[i]->id, NULL), g_strdup(id));
 }
 
-static gboolean is_gone(void *key, void *id, void *gone)
+static gboolean is_gone(void *, void *id, void *gone)
 {
-    (void)key;
     return g_hash_table_contains(gone, id);
 }
 

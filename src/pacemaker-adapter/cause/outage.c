@@ -327,9 +327,8 @@ void outages_note_fencings(struct outages *all, const json_t *pending, int64_t n
     }
 }
 
-static gboolean has_node_name(void *id, void *node, void *name)
+static gboolean has_node_name(void *, void *node, void *name)
 {
-    (void)id;
     return strcmp(((const struct followed_node *)node)->name, name) == 0;
 }
 

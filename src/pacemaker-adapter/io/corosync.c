@@ -219,24 +219,21 @@ static void read_corosync_maps(struct corosync_monitor *c)
     publish_links(c, networks, interfaces);
 }
 
-static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
-                            const char *key, struct cmap_notify_value now,
-                            struct cmap_notify_value before, void *corosync)
+static void on_cmap_changed(cmap_handle_t, cmap_track_handle_t, int32_t, const char *,
+                            struct cmap_notify_value, struct cmap_notify_value, void *corosync)
 {
-    (void)map, (void)track, (void)event, (void)key, (void)now, (void)before;
     read_corosync_maps(corosync);
 }
 
 /* Asks Corosync nothing. A new membership may follow, and a call would then block until a quorum
  * device has voted. */
-static void on_link_state_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
-                                  const char *key, struct cmap_notify_value now,
-                                  struct cmap_notify_value before, void *corosync)
+static void on_link_state_changed(cmap_handle_t, cmap_track_handle_t, int32_t, const char *key,
+                                  struct cmap_notify_value now, struct cmap_notify_value,
+                                  void *corosync)
 {
     const struct corosync_monitor *c = corosync;
     char id[REPORT_ID_SIZE];
     unsigned node, link;
-    (void)map, (void)track, (void)event, (void)before;
     if (now.len != 1 || sscanf(key, "stats.knet.node%10u.link%3u", &node, &link) != 2)
         return;
     make_interface_id(id, c->external->cluster, node, link);
@@ -259,12 +256,10 @@ static void follow_link(struct corosync_monitor *c, const char *key)
 }
 
 /* A node was added to the cluster or removed from it. */
-static void on_links_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
-                             const char *key, struct cmap_notify_value now,
-                             struct cmap_notify_value before, void *corosync)
+static void on_links_changed(cmap_handle_t map, cmap_track_handle_t, int32_t event, const char *key,
+                             struct cmap_notify_value, struct cmap_notify_value, void *corosync)
 {
     struct corosync_monitor *c = corosync;
-    (void)track, (void)now, (void)before;
     if (event == CMAP_TRACK_ADD) {
         follow_link(c, key);
     } else if (g_hash_table_contains(c->links, key)) {
@@ -336,11 +331,10 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
 #ifdef LACKS_COROSYNC_3_1
 
 /* Older versions, as in SLE 15, report the members and the quorum in one call. */
-static void on_quorum_and_members(quorum_handle_t handle, uint32_t quorate, uint64_t ring,
+static void on_quorum_and_members(quorum_handle_t handle, uint32_t quorate, uint64_t,
                                   uint32_t count, uint32_t *members)
 {
     const void *c;
-    (void)ring;
     if (quorum_context_get(handle, &c) != CS_OK)
         return;
     report_members(c, count, members);
@@ -364,21 +358,19 @@ static bool open_statistics(struct corosync_monitor *c)
 
 #else
 
-static void on_corosync_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring,
-                               uint32_t count, const uint32_t *members)
+static void on_corosync_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id,
+                               uint32_t, const uint32_t *)
 {
     const void *c;
-    (void)ring, (void)count, (void)members;
     if (quorum_context_get(handle, &c) == CS_OK)
         report_quorum((struct corosync_monitor *)c, quorate != 0);
 }
 
-static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count,
-                                const uint32_t *members, uint32_t joined_count,
-                                const uint32_t *joined, uint32_t left_count, const uint32_t *left)
+static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id, uint32_t count,
+                                const uint32_t *members, uint32_t, const uint32_t *,
+                                uint32_t left_count, const uint32_t *left)
 {
     const void *c;
-    (void)ring, (void)joined_count, (void)joined;
     if (quorum_context_get(handle, &c) != CS_OK)
         return;
     /* A node that reboots within the token timeout leaves and joins in one step. */
@@ -445,20 +437,18 @@ static void handle_corosync_loss(struct corosync_monitor *c)
         c->retry = g_timeout_add(RETRY_MS, on_corosync_retry, c);
 }
 
-static gboolean on_quorum_event(int fd, GIOCondition condition, void *corosync)
+static gboolean on_quorum_event(int, GIOCondition, void *corosync)
 {
     struct corosync_monitor *c = corosync;
-    (void)fd, (void)condition;
     if (quorum_dispatch(c->quorum, CS_DISPATCH_ALL) == CS_OK)
         return G_SOURCE_CONTINUE;
     handle_corosync_loss(c);
     return G_SOURCE_CONTINUE; /* handle_corosync_loss() has removed this source */
 }
 
-static gboolean on_map_event(int fd, GIOCondition condition, void *corosync)
+static gboolean on_map_event(int fd, GIOCondition, void *corosync)
 {
     struct corosync_monitor *c = corosync;
-    (void)condition;
     int config_fd = -1;
     cmap_fd_get(c->config, &config_fd);
     if (cmap_dispatch(fd == config_fd ? c->config : c->statistics, CS_DISPATCH_ALL) != CS_OK)

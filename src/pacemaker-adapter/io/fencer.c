@@ -72,10 +72,9 @@ static char *name_fencing_client(const char *client)
 
 /* All nodes get the same event. Attempts that fail in the same way give the same text, and so one
  * report. */
-static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
+static void on_fencing_ended(stonith_t *, stonith_event_t *e)
 {
     const struct fencer *f = the_fencer;
-    (void)api;
     if (!e->target || !e->action)
         return;
     json_set_value(f->event_times, e->target, json_integer(time(NULL)));
@@ -152,10 +151,9 @@ static gboolean on_fencing_history_idle(void *fencer)
 
 /* Only the history tells that a fencing has begun. Reports go first, because reading it waits for
  * the fencer. */
-static void on_fencing_history_changed(stonith_t *api, stonith_event_t *e)
+static void on_fencing_history_changed(stonith_t *, stonith_event_t *)
 {
     struct fencer *f = the_fencer;
-    (void)api, (void)e;
     if (!f->history_idle)
         f->history_idle = g_idle_add_full(G_PRIORITY_LOW, on_fencing_history_idle, f, NULL);
 }
@@ -171,9 +169,8 @@ static gboolean on_fencer_loss_idle(void *fencer)
     return G_SOURCE_REMOVE;
 }
 
-static void on_fencer_lost(stonith_t *api, stonith_event_t *e)
+static void on_fencer_lost(stonith_t *, stonith_event_t *)
 {
-    (void)api, (void)e;
     g_idle_add(on_fencer_loss_idle, the_fencer);
 }
 

@@ -48,10 +48,9 @@ static void write_waiting_output(struct report_output *o)
     }
 }
 
-static gboolean on_output_writable(int fd, GIOCondition condition, void *output)
+static gboolean on_output_writable(int, GIOCondition, void *output)
 {
     struct report_output *o = output;
-    (void)fd, (void)condition;
     write_waiting_output(o);
     if (o->waiting->len > 0)
         return G_SOURCE_CONTINUE;

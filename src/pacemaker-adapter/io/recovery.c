@@ -74,9 +74,8 @@ static void on_recovery_step_exit(GPid pid, gint status, gpointer context)
 }
 
 /* The next adapter decides again, so a late report of this one would be a second failure. */
-static void end_with_adapter(gpointer unused)
+static void end_with_adapter(gpointer)
 {
-    (void)unused;
     prctl(PR_SET_PDEATHSIG, SIGKILL);
 }
 

@@ -158,7 +158,7 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
 
 /* crm_resource could otherwise act long after the next leader has answered. pcs must finish, to
  * leave all nodes alike. */
-static void tie_tool_to_adapter(_unused_ void *unused)
+static void tie_tool_to_adapter(void *)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
 }

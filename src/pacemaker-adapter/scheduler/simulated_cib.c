@@ -382,9 +382,8 @@ static int record_simulated_action(xmlNode *state, const struct transition_actio
     return 0;
 }
 
-static gboolean is_net_change(gpointer key, gpointer sum, gpointer context)
+static gboolean is_net_change(gpointer, gpointer sum, gpointer)
 {
-    (void)key, (void)context;
     return sum != NULL;
 }
 

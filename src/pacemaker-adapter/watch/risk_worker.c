@@ -112,9 +112,8 @@ static void keep_only_descriptor(int kept)
     }
 }
 
-static void on_worker_alarm(int number)
+static void on_worker_alarm(int)
 {
-    (void)number;
     kill(0, SIGKILL);
 }
 
@@ -138,9 +137,8 @@ static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_
 
 /* ---- in the adapter ---- */
 
-static void on_worker_reaped(GPid pid, gint status, gpointer context)
+static void on_worker_reaped(GPid pid, gint, gpointer)
 {
-    (void)status, (void)context;
     g_spawn_close_pid(pid);
 }
 
@@ -171,11 +169,10 @@ static void read_worker_progress(struct risk_worker *w)
     }
 }
 
-static gboolean on_worker_output(int fd, GIOCondition condition, void *worker)
+static gboolean on_worker_output(int fd, GIOCondition, void *worker)
 {
     struct risk_worker *w = worker;
     char buffer[65536];
-    (void)condition;
     const ssize_t n = read(fd, buffer, sizeof(buffer));
     if (n > 0)
         g_string_append_len(w->received, buffer, n);

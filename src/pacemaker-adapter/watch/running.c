@@ -180,10 +180,9 @@ static void on_resource_found(void *running, const struct running_resource *foun
     report_recovery_if_new(e, configured);
 }
 
-static gboolean report_if_ended(void *name, void *entry, void *unused)
+static gboolean report_if_ended(void *, void *entry, void *)
 {
     struct running_entry *e = entry;
-    (void)name, (void)unused;
     if (!e->is_seen)
         report_ended(e);
     return !e->is_seen;

@@ -44,10 +44,9 @@ static void set_call_timeout(struct calls *c)
     sd_event_source_set_enabled(c->timeout, c->first ? SD_EVENT_ONESHOT : SD_EVENT_OFF);
 }
 
-static int on_call_timeout(sd_event_source *source, uint64_t usec, void *context)
+static int on_call_timeout(sd_event_source *, uint64_t usec, void *context)
 {
     struct calls *c = context;
-    (void)source;
     while (c->first && c->first->end_usec <= usec)
         calls_finish(c, &c->first, ERR_TIMEOUT, NULL, 0);
     set_call_timeout(c);

@@ -160,9 +160,8 @@ bool channel_has_bulk(const struct channel *c)
     return c->queues[1].first != NULL;
 }
 
-static int on_send_again(sd_event_source *source, uint64_t usec, void *context)
+static int on_send_again(sd_event_source *, uint64_t, void *context)
 {
-    (void)source, (void)usec;
     send_queued_parts(context);
     return 0;
 }
@@ -307,10 +306,9 @@ void channel_rejoin(struct channel *c)
     channel_join_later(c);
 }
 
-static int on_group_readable(sd_event_source *source, int fd, uint32_t events, void *context)
+static int on_group_readable(sd_event_source *, int, uint32_t, void *context)
 {
     struct channel *c = context;
-    (void)source, (void)fd, (void)events;
     c->methods->dispatch(c->group);
     if (c->is_lost) {
         channel_leave(c);
@@ -345,10 +343,9 @@ static void channel_join(struct channel *c)
     channel_join_later(c);
 }
 
-static int on_rejoin_timer(sd_event_source *source, uint64_t usec, void *context)
+static int on_rejoin_timer(sd_event_source *, uint64_t, void *context)
 {
     struct channel *c = context;
-    (void)source, (void)usec;
     channel_leave(c);
     if (c->is_on)
         channel_join(c);

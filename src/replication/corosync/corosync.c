@@ -141,19 +141,18 @@ static void on_copy_damaged(void *context)
 
 /* ---- methods ---- */
 
-static void corosync_store(struct replication *r, struct journal_batch *b, bool seeks_room)
+/* The flag is ignored, because every job looks for room: see run_journal_job(). */
+static void corosync_store(struct replication *r, struct journal_batch *b, bool)
 {
     struct corosync_replication *c = corosync_of(r);
-    (void)seeks_room; /* every job looks for room: run_journal_job() */
     leader_store(c, b);
     corosync_step(c);
 }
 
 /* Restarts the service. Another node leads until this one has read its journal. */
-static void corosync_reload(struct replication *r, uint32_t error)
+static void corosync_reload(struct replication *r, uint32_t)
 {
     const struct corosync_replication *c = corosync_of(r);
-    (void)error;
     c->host.ended(c->host.context, 0, END_AND_START);
 }
 

@@ -64,15 +64,14 @@ static size_t collect_ids(const struct cpg_address *addresses, size_t count,
     return n;
 }
 
-static void on_cpg_members(cpg_handle_t handle, const struct cpg_name *name,
+static void on_cpg_members(cpg_handle_t handle, const struct cpg_name *,
                            const struct cpg_address *members, size_t member_count,
                            const struct cpg_address *left, size_t left_count,
-                           const struct cpg_address *joined, size_t joined_count)
+                           const struct cpg_address *, size_t)
 {
     void *context;
     uint32_t now[GROUP_MAX_NODES], ended[GROUP_MAX_NODES];
     size_t ended_count = 0;
-    (void)name, (void)joined, (void)joined_count;
     if (cpg_context_get(handle, &context) != CS_OK)
         return;
     struct group *g = context;
@@ -84,13 +83,12 @@ static void on_cpg_members(cpg_handle_t handle, const struct cpg_name *name,
     g->events->members(g->context, now, count, ended, ended_count);
 }
 
-static void on_cpg_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t member_count,
+static void on_cpg_ring(cpg_handle_t handle, struct cpg_ring_id, uint32_t member_count,
                         const uint32_t *members)
 {
     void *context;
     uint32_t nodes[GROUP_MAX_NODES];
     size_t count = MIN(member_count, GROUP_MAX_NODES);
-    (void)ring;
     if (cpg_context_get(handle, &context) != CS_OK)
         return;
     struct group *g = context;
@@ -99,11 +97,10 @@ static void on_cpg_ring(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t m
     g->events->ring(g->context, nodes, count);
 }
 
-static void on_cpg_message(cpg_handle_t handle, const struct cpg_name *name, uint32_t node,
-                           uint32_t pid, void *data, size_t size)
+static void on_cpg_message(cpg_handle_t handle, const struct cpg_name *, uint32_t node, uint32_t,
+                           void *data, size_t size)
 {
     void *context;
-    (void)name, (void)pid;
     if (cpg_context_get(handle, &context) != CS_OK)
         return;
     struct group *g = context;
@@ -228,11 +225,10 @@ static int read_cmap_node_name(cmap_handle_t map, unsigned position, struct grou
     return error == CS_ERR_NOT_EXIST ? 0 : errno_of_cs_error(error);
 }
 
-static int group_cpg_configured(struct group *g, struct group_node *nodes, size_t max)
+static int group_cpg_configured(struct group *, struct group_node *nodes, size_t max)
 {
     cmap_handle_t map;
     unsigned count = 0;
-    (void)g;
     int r = errno_of_cs_error(cmap_initialize(&map));
     if (r < 0)
         return r;
@@ -256,7 +252,7 @@ static int group_cpg_configured(struct group *g, struct group_node *nodes, size_
     return r;
 }
 
-static void read_reached_nodes(_unused_ struct group_view *view)
+static void read_reached_nodes([[maybe_unused]] struct group_view *view)
 {
 #ifndef LACKS_COROSYNC_3_1
     static const char prefix[] = "stats.knet.node";

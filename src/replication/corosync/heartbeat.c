@@ -82,11 +82,10 @@ void heartbeat_receive(struct corosync_replication *c, struct reader *in)
         leader_found(c);
 }
 
-static int on_heartbeat_tick(sd_event_source *source, uint64_t usec, void *context)
+static int on_heartbeat_tick(sd_event_source *source, uint64_t, void *context)
 {
     struct corosync_replication *c = context;
     struct heartbeat *h = &c->heartbeat;
-    (void)usec;
     corosync_start_timer(source, TICK_USEC);
     heartbeat_send(c);
     if (is_corosync_waiting(c))

@@ -193,9 +193,8 @@ void jobs_apply_now(struct corosync_replication *c)
     c->jobs.must_apply = true;
 }
 
-static int on_apply_timer(sd_event_source *source, uint64_t usec, void *context)
+static int on_apply_timer(sd_event_source *, uint64_t, void *context)
 {
-    (void)source, (void)usec;
     jobs_apply_now(context);
     corosync_step(context);
     return 0;

@@ -43,10 +43,9 @@ static bool is_majority_present(const struct corosync_replication *c)
 }
 
 /* With a majority the election is only slow, as on busy disks. */
-static int on_leader_timeout(sd_event_source *source, uint64_t usec, void *context)
+static int on_leader_timeout(sd_event_source *source, uint64_t, void *context)
 {
     struct corosync_replication *c = context;
-    (void)usec;
     if (c->leader.leadership == LEADER_EXPECTED &&
         (is_corosync_waiting(c) || (is_majority_present(c) && heartbeat_allows_election(c)))) {
         corosync_start_timer(source, MISSING_AFTER_USEC);

@@ -56,10 +56,9 @@ void leave_group_on_error(struct corosync_replication *c, int result)
 }
 
 /* Joins again if the disk works. The node then starts over from its journal, with a new replica. */
-static int on_membership_retry(sd_event_source *source, uint64_t usec, void *context)
+static int on_membership_retry(sd_event_source *source, uint64_t, void *context)
 {
     struct corosync_replication *c = context;
-    (void)usec;
     int r = has_running_job(c) ? -EBUSY : corosync_test_disk(c->options.journal);
     if (r == 0)
         r = jobs_apply_published(c);

@@ -77,7 +77,7 @@ static void start_inspection(struct corosync_replication *c)
     worker_submit(w->inspector, &i->job);
 }
 
-static int on_delivery_late(sd_event_source *source, _unused_ uint64_t usec, void *context)
+static int on_delivery_late(sd_event_source *source, uint64_t, void *context)
 {
     struct corosync_replication *c = context;
     struct waiting *w = &c->waiting;

@@ -164,10 +164,9 @@ static void local_reload(struct replication *r, uint32_t error)
     local_schedule_load(l);
 }
 
-static int on_local_reload(sd_event_source *source, void *context)
+static int on_local_reload(sd_event_source *, void *context)
 {
     struct local_replication *l = context;
-    (void)source;
     if (l->batch) /* local_end_commit() schedules this again */
         return 0;
     struct replication_request *answered = TAKE_PTR(l->answered);
@@ -182,75 +181,62 @@ static int on_local_reload(sd_event_source *source, void *context)
 
 /* ---- other nodes: there are none ---- */
 
-static uint32_t local_call(struct replication *r, uint32_t node, const void *question, size_t size,
-                           struct replication_call *q)
+static uint32_t local_call(struct replication *, uint32_t, const void *, size_t,
+                           struct replication_call *)
 {
-    (void)r, (void)node, (void)question, (void)size, (void)q;
     return ERR_HOST_NODE_NOT_AVAILABLE;
 }
 
-static void local_reply(struct replication *r, uint64_t number, uint32_t code, const void *answer,
-                        size_t size)
+static void local_reply(struct replication *, uint64_t, uint32_t, const void *, size_t)
 {
-    (void)r, (void)number, (void)code, (void)answer, (void)size;
     INVARIANT(false); /* no other node asks this one */
 }
 
-static void local_fenced(struct replication *r, uint32_t node, bool is_fenced)
+static void local_fenced(struct replication *, uint32_t, bool)
 {
-    (void)r, (void)node, (void)is_fenced;
 }
 
-static void local_set_lagging(struct replication *r, bool lags)
+static void local_set_lagging(struct replication *, bool)
 {
-    (void)r, (void)lags;
 }
 
-static void local_set_able(struct replication *r, bool is_able)
+static void local_set_able(struct replication *, bool)
 {
-    (void)r, (void)is_able;
 }
 
-static uint32_t local_leader(const struct replication *r)
+static uint32_t local_leader(const struct replication *)
 {
-    (void)r;
     return 0;
 }
 
-static char *local_needs(const struct replication *r, uint32_t node)
+static char *local_needs(const struct replication *, uint32_t)
 {
-    (void)r, (void)node;
     return NULL;
 }
 
-static int local_describe(const struct replication *r, const char *trouble, struct buffer *json)
+static int local_describe(const struct replication *, const char *, struct buffer *json)
 {
-    (void)r, (void)trouble;
     return buffer_printf(json, "{\"nodes\":[],\"leader\":\"\",\"away\":\"\"}");
 }
 
-static uint32_t local_recover(struct replication *r, uint32_t flags, struct buffer *text)
+static uint32_t local_recover(struct replication *, uint32_t, struct buffer *text)
 {
-    (void)r, (void)flags;
     buffer_printf(
         text, "this cluster has one node, which waits for no other; there is nothing to recover");
     return ERR_CALL_NOT_IMPLEMENTED;
 }
 
-static uint32_t local_restore(struct replication *r, struct journal *restored, bool is_forced,
-                              struct buffer *text)
+static uint32_t local_restore(struct replication *, struct journal *restored, bool, struct buffer *)
 {
     struct journal_write w = {.sync = true};
-    (void)r, (void)is_forced, (void)text;
     if (getrandom(&w.history, sizeof(w.history), 0) != sizeof(w.history))
         return ERR_IO_DEVICE;
     int e = journal_write(restored, &w);
     return e < 0 ? error_from_errno(e) : ERR_SUCCESS;
 }
 
-static bool local_leave(struct replication *r)
+static bool local_leave(struct replication *)
 {
-    (void)r;
     return true;
 }
 

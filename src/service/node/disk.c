@@ -656,14 +656,13 @@ uint32_t disks_free_ex(const struct node_question *q, struct buffer *answer)
     return list_free_disks(q, VALUE_PARTITION_EX, NULL, answer);
 }
 
-uint32_t disk_is_free(const struct node_question *q, struct buffer *answer)
+uint32_t disk_is_free(const struct node_question *q, struct buffer *)
 {
     _cleanup_(buffer_fini) struct buffer found = {0};
     struct reader r = reader_over(q->input, q->input_size);
     struct disk_id id = {.table = reader_u32(&r)};
     id.size = id.table == TABLE_GPT ? 16 : 4;
     const void *bytes = reader_bytes(&r, id.size);
-    (void)answer;
     if (!bytes || (id.table != TABLE_GPT && id.table != TABLE_MBR))
         return ERR_INVALID_PARAMETER;
     memcpy(id.bytes, bytes, id.size);
@@ -695,7 +694,7 @@ static uint32_t read_asked_path(const struct node_question *q, char **ret)
 }
 
 /* The kernel resolves the path, and lets neither ".." nor links leave the file system. */
-uint32_t disk_has_path(const struct node_question *q, struct buffer *answer)
+uint32_t disk_has_path(const struct node_question *q, struct buffer *)
 {
     const struct open_how how = {.flags = O_PATH | O_CLOEXEC,
                                  .resolve =
@@ -703,7 +702,6 @@ uint32_t disk_has_path(const struct node_question *q, struct buffer *answer)
     _cleanup_close_ int disk = -1;
     _cleanup_free_ char *path = NULL;
     uint64_t id;
-    (void)answer;
     const int r = utf16_to_utf8(q->input, q->input_size / 2, &path);
     if (r < 0)
         return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_BAD_PATHNAME;
@@ -761,11 +759,10 @@ uint32_t path_disk_id(const struct node_question *q, struct buffer *answer)
     return ERR_SUCCESS;
 }
 
-uint32_t path_is_program(const struct node_question *q, struct buffer *answer)
+uint32_t path_is_program(const struct node_question *q, struct buffer *)
 {
     struct stat st;
     uint32_t code = stat_asked_path(q, &st);
-    (void)answer;
     if (code)
         return code;
     return !S_ISREG(st.st_mode)   ? ERR_PATH_NOT_FOUND
@@ -773,10 +770,9 @@ uint32_t path_is_program(const struct node_question *q, struct buffer *answer)
                                   : ERR_SUCCESS;
 }
 
-uint32_t path_is_directory(const struct node_question *q, struct buffer *answer)
+uint32_t path_is_directory(const struct node_question *q, struct buffer *)
 {
     struct stat st;
     uint32_t code = stat_asked_path(q, &st);
-    (void)answer;
     return code || S_ISDIR(st.st_mode) ? code : ERR_PATH_NOT_FOUND;
 }

@@ -11,8 +11,7 @@ static const char *mount_field(const char *value)
 }
 
 /* Lets libmount skip a line that it does not understand, but none for which it lacks memory. */
-static int on_mount_line_failed(_unused_ struct libmnt_table *table, _unused_ const char *path,
-                                _unused_ int line)
+static int on_mount_line_failed(struct libmnt_table *, const char *, int)
 {
     return errno == ENOMEM ? -ENOMEM : 1;
 }

@@ -69,7 +69,7 @@ static int encode_node_memory(struct buffer *text)
     return json_text_append(file, text);
 }
 
-static void *node_memory_save_main(_unused_ void *data)
+static void *node_memory_save_main(void *)
 {
     int r = 0;
     pthread_mutex_lock(&memory.lock);

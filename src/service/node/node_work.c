@@ -52,7 +52,7 @@ static int node_question_decode(const struct buffer *in, struct node_question *r
 
 /* ---- the work ---- */
 
-static uint32_t describe_machine(_unused_ const struct node_question *q, struct buffer *answer)
+static uint32_t describe_machine(const struct node_question *, struct buffer *answer)
 {
     buffer_append_u64(answer, (uint64_t)clock_now_ms(CLOCK_REALTIME));
     return sbd_list_devices(answer);

@@ -19,7 +19,7 @@ OPERATION(CloseCluster)
     return request_close(r, &a->cluster);
 }
 
-static uint32_t finish_renaming_cluster(_unused_ struct request *r, uint32_t result)
+static uint32_t finish_renaming_cluster(struct request *, uint32_t result)
 {
     return result == ERR_SUCCESS ? ERR_RESOURCE_PROPERTIES_STORED : result;
 }

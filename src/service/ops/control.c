@@ -192,9 +192,8 @@ static uint32_t get_checkpoints(struct control *c)
 }
 
 /* docs/internals/API-COVERAGE.md gives the reason for each of these codes. */
-static uint32_t not_implemented(struct control *c)
+static uint32_t not_implemented(struct control *)
 {
-    (void)c;
     return ERR_CALL_NOT_IMPLEMENTED;
 }
 

@@ -103,11 +103,10 @@ uint32_t ask_for_account(struct control *c)
     return ask_node(c, container_of(c->object, struct node, o), &(struct property_table){0});
 }
 
-uint32_t account_name(const struct node_question *q, struct buffer *answer)
+uint32_t account_name(const struct node_question *, struct buffer *answer)
 {
     char texts[4096], number[16];
     struct passwd entry, *user = NULL;
-    (void)q;
     snprintf(number, sizeof(number), "%u", geteuid());
     getpwuid_r(geteuid(), &entry, texts, sizeof(texts), &user);
     return utf16_append(answer, user ? user->pw_name : number, true) < 0 ? ERR_NOT_ENOUGH_MEMORY

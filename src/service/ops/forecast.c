@@ -253,12 +253,12 @@ void forecast_waits_published(struct service *s)
         answer_forecast_wait(s->forecast_waits, NULL);
 }
 
-static void on_forecast_wait_gone(_unused_ struct rpc_call *call, void *data)
+static void on_forecast_wait_gone(struct rpc_call *, void *data)
 {
     request_reply(forecast_wait_remove(data), ERR_CANCELLED);
 }
 
-static int on_forecast_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
+static int on_forecast_timeout(sd_event_source *, uint64_t, void *data)
 {
     answer_forecast_wait(data, "the cluster has not settled, or its leader does not answer");
     return 0;

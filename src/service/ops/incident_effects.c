@@ -126,8 +126,8 @@ static bool overlaps_any_outage(void *context, const char *index, size_t size)
     return false;
 }
 
-static int on_candidate_row(void *context, _unused_ enum object_type type, _unused_ const char *key,
-                            const char *json, size_t size)
+static int on_candidate_row(void *context, enum object_type, const char *, const char *json,
+                            size_t size)
 {
     const struct effect_search *s = context;
     json_auto_t *incident = NULL;
@@ -147,8 +147,8 @@ static int on_candidate_row(void *context, _unused_ enum object_type type, _unus
     return 0;
 }
 
-static int on_candidate_index(void *context, _unused_ enum object_type type, const char *key,
-                              const char *index, size_t size)
+static int on_candidate_index(void *context, enum object_type, const char *key, const char *index,
+                              size_t size)
 {
     struct effect_search *s = context;
     char row_key[ARCHIVE_KEY_SIZE];

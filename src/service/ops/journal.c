@@ -216,12 +216,12 @@ static struct request *follower_remove(struct follower *f)
     return f->request;
 }
 
-static void on_follower_gone(_unused_ struct rpc_call *call, void *data)
+static void on_follower_gone(struct rpc_call *, void *data)
 {
     request_reply(follower_remove(data), ERR_CANCELLED);
 }
 
-static int on_follower_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
+static int on_follower_timeout(sd_event_source *, uint64_t, void *data)
 {
     _cleanup_(feed_copy_fini) struct feed_copy copy = {0};
     reply_with_next_changes(follower_remove(data), &copy);

@@ -121,9 +121,8 @@ OPERATION(DeleteKey)
     return command->object_id ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
 }
 
-static uint32_t finish_setting_properties(struct request *r, uint32_t result)
+static uint32_t finish_setting_properties(struct request *, uint32_t result)
 {
-    (void)r;
     return result == ERR_RESOURCE_PROPERTIES_STORED ? ERR_SUCCESS : result;
 }
 

@@ -90,7 +90,7 @@ static void on_groups_found(struct worker_job *job)
     request_reply(l->request, code); /* frees `l` too */
 }
 
-static void on_speaker_gone(_unused_ struct rpc_call *call, void *data)
+static void on_speaker_gone(struct rpc_call *, void *data)
 {
     atomic_store(&((struct remote_lookup *)data)->is_abandoned, true);
 }

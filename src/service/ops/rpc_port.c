@@ -36,10 +36,9 @@ static void finish_port_call(struct rpc_port *p, struct rpc_port_call *c, uint32
     request_reply(c->request, result);
 }
 
-static void on_port_caller_gone(struct rpc_call *call, void *data)
+static void on_port_caller_gone(struct rpc_call *, void *data)
 {
     struct rpc_port_call *c = data;
-    (void)call;
     finish_port_call(c->port, c, ERR_CANCELLED);
 }
 

@@ -72,7 +72,7 @@ void survey_unref(struct survey *s)
     free(s);
 }
 
-static int on_survey_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
+static int on_survey_timeout(sd_event_source *, uint64_t, void *data)
 {
     survey_report(data);
     return 0;

@@ -101,7 +101,7 @@ static void answer_survey_reader(struct survey *s)
     reader->done(reader->request, r < 0 ? NULL : s->forecast);
 }
 
-static int on_reader_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
+static int on_reader_timeout(sd_event_source *, uint64_t, void *data)
 {
     answer_survey_reader(data);
     return 0;

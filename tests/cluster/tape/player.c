@@ -46,19 +46,19 @@ static void need_success(int result, const char *what)
 
 /* ---- what the tape replaces ---- */
 
-WRAP(int, adapter_create, _unused_ sd_event *loop, _unused_ const char *program,
-     const struct adapter_events *events, struct adapter_process **ret)
+WRAP(int, adapter_create, sd_event *, const char *, const struct adapter_events *events,
+     struct adapter_process **ret)
 {
     adapter = *events;
     *ret = (struct adapter_process *)&adapter;
     return 0;
 }
 
-WRAP(void, adapter_destroy, _unused_ struct adapter_process *a)
+WRAP(void, adapter_destroy, struct adapter_process *)
 {
 }
 
-WRAP(int, adapter_send, _unused_ struct adapter_process *a, const struct buffer *line)
+WRAP(int, adapter_send, struct adapter_process *, const struct buffer *line)
 {
     json_auto_t *command = json_loadb((const char *)line->data, line->size, 0, NULL);
     if (json_object_get(command, "question"))
@@ -66,8 +66,8 @@ WRAP(int, adapter_send, _unused_ struct adapter_process *a, const struct buffer 
     return 0;
 }
 
-WRAP(int, own_record_create, _unused_ const struct engine_options *o,
-     void (*paused)(void *context, int64_t ms), _unused_ void *context, struct own_record **ret)
+WRAP(int, own_record_create, const struct engine_options *,
+     void (*paused)(void *context, int64_t ms), void *, struct own_record **ret)
 {
     engine_paused = paused;
     *ret = NULL;
@@ -75,39 +75,36 @@ WRAP(int, own_record_create, _unused_ const struct engine_options *o,
 }
 
 /* The processes are long gone. What the watch has found is on the leader's tape. */
-WRAP(bool, local_watch_handle, _unused_ struct local_watch *w, _unused_ const json_t *report)
+WRAP(bool, local_watch_handle, struct local_watch *, const json_t *)
 {
     return true;
 }
 
-WRAP(const char *, scratch_boot_name, _unused_ const char *state_dir,
-     _unused_ char name[SCRATCH_BOOT_NAME_SIZE])
+WRAP(const char *, scratch_boot_name, const char *, char[SCRATCH_BOOT_NAME_SIZE])
 {
     return text_of_start("clock");
 }
 
 /* ---- the host ---- */
 
-static void on_played_store(_unused_ void *context, struct model_output *out,
-                            struct engine_action *actions)
+static void on_played_store(void *, struct model_output *out, struct engine_action *actions)
 {
     engine_actions_free(actions); /* they only tell the adapter */
     need_success(batch_add(&batch, out, NULL), "keep a transaction");
     model_output_fini(out);
 }
 
-static void on_played_failure(_unused_ void *context)
+static void on_played_failure(void *)
 {
     abort();
 }
 
-static void on_played_execute(_unused_ void *context, uint64_t number,
-                              const struct model_command *in)
+static void on_played_execute(void *, uint64_t number, const struct model_command *in)
 {
     engine->methods->request(engine, number, in);
 }
 
-static uint64_t on_played_adopt(_unused_ void *context, const char *request_id)
+static uint64_t on_played_adopt(void *, const char *request_id)
 {
     for (size_t k = json_array_size(lines); k-- > 0;) {
         const int64_t number =
@@ -118,20 +115,19 @@ static uint64_t on_played_adopt(_unused_ void *context, const char *request_id)
     return 0;
 }
 
-static void on_played_ready(_unused_ void *context)
+static void on_played_ready(void *)
 {
 }
 
-static void on_played_explain(_unused_ void *context, _unused_ const char *reason)
+static void on_played_explain(void *, const char *)
 {
 }
 
-static void on_played_answer(_unused_ void *context, _unused_ uint64_t number,
-                             _unused_ uint32_t code, _unused_ const char *reason)
+static void on_played_answer(void *, uint64_t, uint32_t, const char *)
 {
 }
 
-static void on_played_quorum(_unused_ void *context, _unused_ bool is_quorate)
+static void on_played_quorum(void *, bool)
 {
 }
 

@@ -79,7 +79,7 @@ static uint64_t on_taped_adopt(void *context, const char *request_id)
 }
 
 /* Missing ticks show when the service has not run, and so none of its timers. */
-static int on_tape_tick(sd_event_source *source, _unused_ uint64_t usec, _unused_ void *context)
+static int on_tape_tick(sd_event_source *source, uint64_t, void *)
 {
     append_to_tape("tick", NULL);
     sd_event_source_set_time_relative(source, TICK_US);

@@ -23,14 +23,13 @@ static pid_t spawn_shell(const char *script)
     return pid;
 }
 
-static void test_child_inherits_only_standard_descriptors(void **state)
+static void test_child_inherits_only_standard_descriptors(void **)
 {
     _cleanup_close_ int low = open("/dev/null", O_RDONLY);
     _cleanup_close_ int high = fcntl(low, F_DUPFD, 700);
     char script[128];
     siginfo_t end;
 
-    (void)state;
     assert_true(high >= 700);
     snprintf(script, sizeof(script), "cd /proc/$$/fd && [ -e 2 ] && [ ! -e %d ] && [ ! -e %d ]",
              low, high);
@@ -40,14 +39,13 @@ static void test_child_inherits_only_standard_descriptors(void **state)
     assert_int_equal(fcntl(high, F_GETFD), 0);
 }
 
-static void test_pidfd_reports_the_end_of_a_process(void **state)
+static void test_pidfd_reports_the_end_of_a_process(void **)
 {
     pid_t pid = spawn_shell("exec sleep 600");
     _cleanup_close_ int fd = pidfd_open(pid, 0);
     struct pollfd ended = {.fd = fd, .events = POLLIN};
     siginfo_t end = {0};
 
-    (void)state;
     assert_true(fd >= 0);
     assert_int_equal(poll(&ended, 1, 0), 0);
     assert_int_equal(pidfd_send_signal(fd, SIGKILL, NULL, 0), 0);
@@ -58,9 +56,8 @@ static void test_pidfd_reports_the_end_of_a_process(void **state)
     child_reap(pid, NULL);
 }
 
-static void test_signals_have_names(void **state)
+static void test_signals_have_names(void **)
 {
-    (void)state;
     assert_int_equal(signal_from_name("INT"), SIGINT);
     assert_int_equal(signal_from_name("SIGUSR2"), SIGUSR2);
     assert_int_equal(signal_from_name("sigwinch"), SIGWINCH);

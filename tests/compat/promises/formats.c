@@ -38,16 +38,14 @@ static void print_buffer(const char *name, struct buffer *b)
 
 /* ---- the journal ---- */
 
-static int print_table(void *version, int columns, char **values, char **names)
+static int print_table(void *version, int, char **values, char **)
 {
-    (void)columns, (void)names;
     printf("format journal %s: %s\n", (const char *)version, values[0]);
     return 0;
 }
 
-static int copy_text(void *to, int columns, char **values, char **names)
+static int copy_text(void *to, int, char **values, char **)
 {
-    (void)columns, (void)names;
     *(char **)to = strdup(values[0]);
     return 0;
 }

@@ -173,9 +173,8 @@ static void *ask_for_agent(void *path)
     return NULL;
 }
 
-static int ask_questions(struct session *s, char *argv[])
+static int ask_questions(struct session *, char *argv[])
 {
-    (void)s;
     for (int i = 0; i < QUESTIONS; i++) {
         pthread_t thread;
         require("a thread", (uint32_t)pthread_create(&thread, NULL, ask_for_agent, argv[-1]));
@@ -201,10 +200,9 @@ static void *sync_often(void *path)
     return NULL;
 }
 
-static int sync_all(struct session *s, char *argv[])
+static int sync_all(struct session *, char *argv[])
 {
     pthread_t threads[CROWD];
-    (void)s;
     for (int i = 0; i < CROWD; i++)
         require("a thread", (uint32_t)pthread_create(&threads[i], NULL, sync_often, argv[-1]));
     for (int i = 0; i < CROWD; i++)
@@ -229,13 +227,12 @@ static int send_descriptor(const char *path)
 
 /* ---- descriptors SOCKET: asks for more than there are, and reads no answer ---- */
 
-static int ask_for_descriptors(struct session *s, char *argv[])
+static int ask_for_descriptors(struct session *, char *argv[])
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct pdu_bind bind = {
         .max_sent = PDU_MAX_FRAGMENT, .max_received = PDU_MAX_FRAGMENT, .count = 1};
     struct rpc_transport *t;
-    (void)s;
     memcpy(bind.contexts[0].uuid, rpc_private.uuid, sizeof(rpc_private.uuid));
     bind.contexts[0].major = rpc_private.major;
     require("connect", rpc_transport_unix_connect(argv[-1], 1000, -1, &t) < 0);

@@ -37,16 +37,14 @@ static void kill_and_audit(const char *const args[], uint32_t min, uint64_t roun
     service_stop(service);
 }
 
-static void nothing_is_lost(void **state)
+static void nothing_is_lost(void **)
 {
-    (void)state;
     kill_and_audit(NULL, 1, test_rounds(14, 150));
 }
 
 /* The journal forgets from its old end all the time, but nothing between two audits. */
-static void nothing_is_lost_while_old_changes_go(void **state)
+static void nothing_is_lost_while_old_changes_go(void **)
 {
-    (void)state;
     const char *const args[] = {"--keep-changes", "800", NULL};
     kill_and_audit(args, 200, test_rounds(6, 50));
 }

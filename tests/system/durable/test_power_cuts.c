@@ -67,9 +67,8 @@ static char *cut(struct fixture *fixture, enum disk_luck luck)
     return wrong;
 }
 
-static void nothing_is_lost(void **state)
+static void nothing_is_lost(void **)
 {
-    (void)state;
     uint64_t seed = test_seed(20262), rounds = test_rounds(20, 200);
     struct fixture fixture;
     fixture_start(&fixture, seed);
@@ -97,9 +96,8 @@ static void nothing_is_lost(void **state)
 }
 
 /* This test can fail: a disk that does not do what it answers loses something, and it is seen. */
-static void loss_on_a_lying_disk_is_found(void **state)
+static void loss_on_a_lying_disk_is_found(void **)
 {
-    (void)state;
     struct fixture fixture;
     fixture_start(&fixture, 1);
     service_kill(fixture.service);

@@ -58,9 +58,8 @@ static void stop(struct setup *s)
     free(s->folder);
 }
 
-static void what_a_full_disk_refused_never_appears(void **state)
+static void what_a_full_disk_refused_never_appears(void **)
 {
-    (void)state;
     struct setup s;
     uint64_t rounds = test_rounds(8, 60);
     for (start(&s, test_seed(20263)); s.round < rounds; s.round++) {
@@ -90,9 +89,8 @@ static void await_failure(struct test_service *service)
     assert_true(WIFEXITED(status) && WEXITSTATUS(status) != 0);
 }
 
-static void failed_sync_ends_the_service_unanswered(void **state)
+static void failed_sync_ends_the_service_unanswered(void **)
 {
-    (void)state;
     struct setup s;
     int status;
     uint64_t rounds = test_rounds(8, 60);
@@ -112,9 +110,8 @@ static void failed_sync_ends_the_service_unanswered(void **state)
 }
 
 /* The other tests know all that is written, or their cuts are none. */
-static void all_that_is_written_is_known(void **state)
+static void all_that_is_written_is_known(void **)
 {
-    (void)state;
     struct disk *disk = disk_make();
     _cleanup_free_ char *folder = text_format("%s/state", disk_folder(disk));
     const char *const args[] = {"--state", folder, NULL};

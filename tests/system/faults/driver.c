@@ -412,7 +412,7 @@ static bool was_done(unsigned class)
     return task_number < resume.task || (task_number == resume.task && class < resume.class);
 }
 
-static bool cannot_work(enum fault_class class)
+static bool cannot_work([[maybe_unused]] enum fault_class class)
 {
 #ifdef FAULTS_WITHOUT_MEMORY
     if (class == FAULT_MEMORY) {
@@ -421,7 +421,6 @@ static bool cannot_work(enum fault_class class)
         return true;
     }
 #endif
-    (void)class;
     return false;
 }
 

@@ -32,12 +32,11 @@ static void after(void)
     found = NULL;
 }
 
-int main(int argc, char *argv[])
+int main(int, char *argv[])
 {
     static const struct fault_task task = {"cib", NULL, body, after, 1u << FAULT_MEMORY,
                                            0,     0,    true};
     size_t size = 0;
-    (void)argc;
     faults_begin(argv);
     FILE *f = fopen(CIB_FILE, "re");
     EXPECT(f && getdelim(&text, &size, '\0', f) > 0, "%m");

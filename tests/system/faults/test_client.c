@@ -773,9 +773,8 @@ static const struct fault_task tasks[] = {
     {"restart", before_restart, body_restart, after_restart, FAULTS_CLIENT, 6, 0, true},
 };
 
-int main(int argc, char *argv[])
+int main(int, char *argv[])
 {
-    (void)argc;
     faults_begin(argv);
     faults_share();
     service = service_start(NULL);

@@ -95,11 +95,10 @@ static void free_rows(struct model_row *rows, size_t count)
     }
 }
 
-int main(int argc, char *argv[])
+int main(int, char *argv[])
 {
     static const struct fault_task task = {"follow",           NULL, body, after,
                                            1u << FAULT_MEMORY, 0,    0,    true};
-    (void)argc;
     faults_begin(argv);
     make_rows();
     faults_run(faults_own_page(), &task);

@@ -33,11 +33,10 @@ static void after(void)
     root = NULL;
 }
 
-int main(int argc, char *argv[])
+int main(int, char *argv[])
 {
     static const struct fault_task task = {"parse", NULL, body, after, 1u << FAULT_MEMORY,
                                            0,       0,    true};
-    (void)argc;
     faults_begin(argv);
     EXPECT(json_text_parse(text, strlen(text), NULL, &whole) == 0, "%m");
     EXPECT(json_text_parse(text, strlen(text) - 1, NULL, &root) == -EBADMSG && !root, "not a text");

@@ -514,11 +514,10 @@ static const struct fault_task tasks[] = {
 static const struct fault_task requests_io = {
     "requests-io", open_port, body_requests, after_requests, IO, 3, 0, true};
 
-int main(int argc, char *argv[])
+int main(int, char *argv[])
 {
     const char *const args[] = {"--feed-size", "65536", NULL};
     const char *environment[3];
-    (void)argc;
     faults_begin(argv);
     faults_share();
     page = faults_shared_page(environment);

@@ -353,9 +353,8 @@ static void await_sleep_of(const atomic_bool *has_begun)
     await_sleep_of_other_threads();
 }
 
-static void hold_thread(int signal)
+static void hold_thread(int)
 {
-    (void)signal;
     sem_post(&closing.is_held);
     sem_wait(&closing.may_go);
 }

@@ -68,9 +68,8 @@ static DWORD note_resource(HRESOURCE self, HRESOURCE resource, PVOID parameter)
     return s->count == s->stop_after ? s->error : ERROR_SUCCESS;
 }
 
-static DWORD try_to_change(HCLUSTER from, HRESOURCE self, HRESOURCE resource, PVOID parameter)
+static DWORD try_to_change(HCLUSTER, HRESOURCE, HRESOURCE resource, PVOID)
 {
-    (void)from, (void)self, (void)parameter;
     return OnlineClusterResource(resource);
 }
 
@@ -517,9 +516,8 @@ static void test_classes_and_wrong_arguments(void **state)
 }
 
 /* Deletes a resource that the enumeration has not reached yet. */
-static DWORD delete_later_resource(HRESOURCE self, HRESOURCE resource, PVOID later)
+static DWORD delete_later_resource(HRESOURCE, HRESOURCE resource, PVOID later)
 {
-    (void)self;
     DeleteClusterResource(later);
     return ResUtilResourcesEqual(resource, later) ? ERROR_INVALID_DATA : ERROR_SUCCESS;
 }

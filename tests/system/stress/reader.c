@@ -309,11 +309,10 @@ static void make_port(struct reader_port *p, HCLUSTER cluster, uint64_t seed)
         CHECK(ClusportGetFd(p->port, &p->fd) == ERROR_SUCCESS);
 }
 
-static void *listen_to_driver(void *argument)
+static void *listen_to_driver(void *)
 {
     char order;
 
-    (void)argument;
     while (read(STDIN_FILENO, &order, 1) == 1)
         end_pauses(order == ORDER_END);
     return NULL;

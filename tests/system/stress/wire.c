@@ -220,11 +220,10 @@ static void say_when_all_are_there(void)
     CHECK(write(STDOUT_FILENO, "r", 1) == 1);
 }
 
-static void *listen_to_driver(void *argument)
+static void *listen_to_driver(void *)
 {
     char order;
 
-    (void)argument;
     while (read(STDIN_FILENO, &order, 1) == 1) {
         if (order == ORDER_RESTARTED) {
             pthread_mutex_lock(&lock);

@@ -86,11 +86,10 @@ static void widen(const char *text, LPWSTR out, LPDWORD length)
 
 /* ---- handles ---- */
 
-EXPORTED HCLUSTER WINAPI OpenCluster(LPCWSTR name)
+EXPORTED HCLUSTER WINAPI OpenCluster(LPCWSTR)
 {
     struct rpc_client *client = NULL;
     struct cmrp_OpenCluster a = {0};
-    (void)name;
     if (connect_unix(getenv("CLUSPORT_SOCKET"), &client) != 0)
         return NULL;
     struct wire_object *o = make(NULL, (struct rpc_context){0});
@@ -275,11 +274,10 @@ static DWORD get_many(struct wire_object *p)
 }
 
 EXPORTED DWORD WINAPI GetClusterNotify(HCHANGE port, DWORD_PTR *key, LPDWORD filter, LPWSTR name,
-                                       LPDWORD length, DWORD milliseconds)
+                                       LPDWORD length, DWORD)
 {
     struct wire_object *p = (struct wire_object *)port;
     struct rpc_notification n;
-    (void)milliseconds;
     if (p->list.count == 0) {
         rpc_arena_fini(&p->arena);
         bool one = p->calls++ % 2 == 0;
@@ -301,10 +299,9 @@ EXPORTED DWORD WINAPI GetClusterNotifyV2(HCHANGE port, DWORD_PTR *key,
                                          PNOTIFY_FILTER_AND_TYPE filter, LPBYTE buffer,
                                          LPDWORD size, LPWSTR id, LPDWORD id_length, LPWSTR parent,
                                          LPDWORD parent_length, LPWSTR name, LPDWORD name_length,
-                                         LPWSTR type, LPDWORD type_length, DWORD milliseconds)
+                                         LPWSTR type, LPDWORD type_length, DWORD)
 {
     struct wire_object *p = (struct wire_object *)port;
-    (void)milliseconds;
     if (p->list_v2.count == 0) {
         struct cmrp_GetNotifyV2 a = {.notify = p->context};
         rpc_arena_fini(&p->arena);

@@ -23,7 +23,7 @@
 #define CHECK_WAIT_USEC 10000000u
 
 static void on_done(void *context, uint64_t operation, int exit_code, const char *detail,
-                    _unused_ struct failure failure)
+                    struct failure)
 {
     struct agent_fixture *f = context;
 
@@ -255,11 +255,8 @@ bool is_gone(pid_t pid)
     return fd < 0 || poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 10000) == 1;
 }
 
-static int remove_one(const char *path, const struct stat *st, int flag, struct FTW *ftw)
+static int remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)st;
-    (void)flag;
-    (void)ftw;
     remove(path);
     return 0;
 }

@@ -17,27 +17,24 @@
 struct manager *manager;
 
 /* Replaces the function of libsystemd, which would name the unit that runs the tests. */
-int sd_pid_get_unit(pid_t pid, char **ret)
+int sd_pid_get_unit(pid_t, char **ret)
 {
-    (void)pid;
     if (!manager->own_unit)
         return -ENODATA;
     *ret = strdup(manager->own_unit);
     return 0;
 }
 
-static int on_reload(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_reload(sd_bus_message *m, void *, sd_bus_error *)
 {
-    (void)userdata, (void)error;
     manager->reloads++;
     return sd_bus_reply_method_return(m, NULL);
 }
 
 /* Gives "Id" and "Before". Each name is an alias of web.service, which comes after late.target. */
-static int on_names(sd_bus *bus, const char *path, const char *interface, const char *property,
-                    sd_bus_message *reply, void *userdata, sd_bus_error *error)
+static int on_names(sd_bus *, const char *path, const char *, const char *property,
+                    sd_bus_message *reply, void *, sd_bus_error *)
 {
-    (void)bus, (void)interface, (void)userdata, (void)error;
     manager->was_asked_by_id |= strcmp(path, UNIT_PATH) == 0;
     if (strcmp(property, "Id") == 0)
         return sd_bus_message_append(reply, "s", "web.service");
@@ -47,20 +44,17 @@ static int on_names(sd_bus *bus, const char *path, const char *interface, const 
                                  manager->is_late ? "late.target" : "shutdown.target");
 }
 
-static int on_subscribe(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_subscribe(sd_bus_message *m, void *, sd_bus_error *)
 {
-    (void)userdata;
-    (void)error;
     manager->subscribed = true;
     return sd_bus_reply_method_return(m, NULL);
 }
 
-static int on_job(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_job(sd_bus_message *m, void *, sd_bus_error *error)
 {
     const char *unit, *mode;
     int r;
 
-    (void)userdata;
     if (manager->refusal)
         return sd_bus_error_set(error, manager->refusal, "as the test wants");
     assert_true(sd_bus_message_read(m, "ss", &unit, &mode) >= 0);
@@ -74,11 +68,10 @@ static int on_job(sd_bus_message *m, void *userdata, sd_bus_error *error)
     return r;
 }
 
-static int on_load(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static int on_load(sd_bus_message *m, void *, sd_bus_error *error)
 {
     const char *unit;
 
-    (void)userdata;
     if (manager->refusal)
         return sd_bus_error_set(error, manager->refusal, "as the test wants");
     assert_true(sd_bus_message_read(m, "s", &unit) >= 0);
@@ -86,55 +79,30 @@ static int on_load(sd_bus_message *m, void *userdata, sd_bus_error *error)
     return sd_bus_reply_method_return(m, "o", UNIT_PATH);
 }
 
-static int on_active_state(sd_bus *bus, const char *path, const char *interface,
-                           const char *property, sd_bus_message *reply, void *userdata,
-                           sd_bus_error *error)
+static int on_active_state(sd_bus *, const char *, const char *, const char *,
+                           sd_bus_message *reply, void *, sd_bus_error *error)
 {
-    (void)bus;
-    (void)path;
-    (void)interface;
-    (void)property;
-    (void)userdata;
     if (!manager->active_state)
         return sd_bus_error_set(error, SD_BUS_ERROR_ACCESS_DENIED, "the state is hidden");
     return sd_bus_message_append(reply, "s", manager->active_state);
 }
 
-static int on_sub_state(sd_bus *bus, const char *path, const char *interface, const char *property,
-                        sd_bus_message *reply, void *userdata, sd_bus_error *error)
+static int on_sub_state(sd_bus *, const char *, const char *, const char *, sd_bus_message *reply,
+                        void *, sd_bus_error *)
 {
-    (void)bus;
-    (void)path;
-    (void)interface;
-    (void)property;
-    (void)userdata;
-    (void)error;
     manager->was_asked = true;
     return sd_bus_message_append(reply, "s", manager->sub_state);
 }
 
-static int on_job_of_unit(sd_bus *bus, const char *path, const char *interface,
-                          const char *property, sd_bus_message *reply, void *userdata,
-                          sd_bus_error *error)
+static int on_job_of_unit(sd_bus *, const char *, const char *, const char *, sd_bus_message *reply,
+                          void *, sd_bus_error *)
 {
-    (void)bus;
-    (void)path;
-    (void)interface;
-    (void)property;
-    (void)userdata;
-    (void)error;
     return sd_bus_message_append(reply, "(uo)", manager->job, manager->job ? JOB_PATH : "/");
 }
 
-static int on_conditions(sd_bus *bus, const char *path, const char *interface, const char *property,
-                         sd_bus_message *reply, void *userdata, sd_bus_error *error)
+static int on_conditions(sd_bus *, const char *, const char *, const char *, sd_bus_message *reply,
+                         void *, sd_bus_error *)
 {
-    (void)bus;
-    (void)path;
-    (void)interface;
-    (void)property;
-    (void)userdata;
-    (void)error;
     return sd_bus_message_append(reply, "a(sbbsi)", 3, "ConditionUser", false, false, "root", 1,
                                  "ConditionPathExists", false, true, "/srv/web/off",
                                  manager->condition, "ConditionHost", true, false, "web",
@@ -246,9 +214,8 @@ void leave_bus(void)
     manager->bus = sd_bus_flush_close_unref(manager->bus);
 }
 
-int systemd_teardown(void **state)
+int systemd_teardown(void **)
 {
-    (void)state;
     leave_bus();
     stop_bus();
     agent_fixture_teardown((void **)&manager->f);

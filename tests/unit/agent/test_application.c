@@ -15,10 +15,8 @@
 static const char *type;
 static char found_path[512];
 
-static int note_pid_file(const char *path, const struct stat *st, int flag, struct FTW *ftw)
+static int note_pid_file(const char *path, const struct stat *, int flag, struct FTW *)
 {
-    (void)st;
-    (void)ftw;
     if (flag != FTW_F || strlen(path) < 4 || strcmp(path + strlen(path) - 4, ".pid") != 0)
         return 0;
     snprintf(found_path, sizeof(found_path), "%s", path);

@@ -42,12 +42,11 @@ static void assert_exit_code(pid_t pid, int expected)
     assert_int_equal(kill(pid, 0), -1);
 }
 
-static void test_a_child_inherits_only_what_it_is_given(void **state)
+static void test_a_child_inherits_only_what_it_is_given(void **)
 {
     sigset_t blocked, before;
     int ends[2];
 
-    (void)state;
     assert_return_code(chdir("/dev") | pipe(ends), errno);
     _cleanup_free_ char *script = text_format(
         "echo $WORD $(pwd); for n in 0 2; do [ /proc/$$/fd/$n -ef /dev/null ] || exit; done;"
@@ -85,9 +84,8 @@ static void test_a_child_inherits_only_what_it_is_given(void **state)
 }
 
 /* The number of a reaped child may later be that of an orphan. */
-static void test_reaped_children_are_forgotten(void **state)
+static void test_reaped_children_are_forgotten(void **)
 {
-    (void)state;
     assert_exit_code(spawn_script("exit 0", NULL), 0);
     fail_allocation(1);
     for (int i = 0; i < 20; i++)
@@ -95,9 +93,8 @@ static void test_reaped_children_are_forgotten(void **state)
     assert_false(allocation_has_failed());
 }
 
-static void test_other_children_are_left_alone_without_adoption(void **state)
+static void test_other_children_are_left_alone_without_adoption(void **)
 {
-    (void)state;
     const pid_t other = fork();
     if (other == 0)
         _exit(0);
@@ -115,10 +112,9 @@ static pid_t leave_ended_orphan(void)
     return orphan;
 }
 
-static void test_orphans_are_reaped(void **state)
+static void test_orphans_are_reaped(void **)
 {
     pid_t agents[20];
-    (void)state;
     child_adopt_orphans();
     pid_t orphan = leave_ended_orphan();
     child_reap_orphans();

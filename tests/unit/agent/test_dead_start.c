@@ -64,9 +64,8 @@ static pid_t start_process(const char *program, const char *instance, const char
     return pid;
 }
 
-static int on_spawn_monitor(void *context, pid_t *ret)
+static int on_spawn_monitor(void *, pid_t *ret)
 {
-    (void)context;
     the.monitors++;
     if (!the.monitor_script)
         return -EAGAIN;
@@ -118,9 +117,8 @@ static void await_monitor(uint64_t looks)
     take_events(the.f);
 }
 
-static void test_only_the_answer_not_running_counts(void **state)
+static void test_only_the_answer_not_running_counts(void **)
 {
-    (void)state;
     watch_agent("sleep", "exit 0");
     start_process("sleep", the.f->folder, "elsewhere");
     start_process("sleep", "another", "here");
@@ -135,27 +133,24 @@ static void test_only_the_answer_not_running_counts(void **state)
     assert_int_equal(the.monitors, 3);
 }
 
-static void test_process_of_the_start_is_left(void **state)
+static void test_process_of_the_start_is_left(void **)
 {
-    (void)state;
     watch_agent("sleep", "exit 7");
     start_process("sleep", the.f->folder, "here");
     await_monitor(3);
     assert_int_equal(the.found, 0);
 }
 
-static void test_agent_that_works(void **state)
+static void test_agent_that_works(void **)
 {
-    (void)state;
     watch_agent("tail", "exit 7");
     clock_run_ms(20 * LOOK_MS);
     assert_int_equal(the.monitors, 0);
 }
 
 /* The agent stops sleeping while its monitor runs. */
-static void test_agent_that_wakes_up(void **state)
+static void test_agent_that_wakes_up(void **)
 {
-    (void)state;
     watch_agent("sleep", "exit 7");
     clock_run_ms(3 * LOOK_MS);
     kill(-the.children[0], SIGKILL);
@@ -165,9 +160,8 @@ static void test_agent_that_wakes_up(void **state)
     assert_int_equal(the.found, 0);
 }
 
-static void test_one_monitor_at_a_time_and_none_is_left(void **state)
+static void test_one_monitor_at_a_time_and_none_is_left(void **)
 {
-    (void)state;
     watch_agent("sleep", NULL);
     clock_run_ms(3 * LOOK_MS);
     the.monitor_script = "sleep 600";

@@ -5,7 +5,7 @@
 
 /* Checks the reasons for agents that fail without a message, also those from the table of stock agents. */
 
-static void test_what_stock_agents_miss(void **state)
+static void test_what_stock_agents_miss(void **)
 {
     static const char *const cases[][3] = {
         {"heartbeat:Filesystem", "directory", "X is not mounted"},
@@ -14,7 +14,6 @@ static void test_what_stock_agents_miss(void **state)
         "0 and no reason", "1: the agent reported an unspecified error", "2: a parameter is wrong",
         "3: the agent does not support this operation", "4: the agent has insufficient privileges"};
     char reason[OUTPUT_LINE_SIZE];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct operation o = {.name = "monitor", .spec = (char *)cases[i][0]};
         parameters_add(&o.parameters, cases[i][1], "X");
@@ -28,11 +27,10 @@ static void test_what_stock_agents_miss(void **state)
     }
 }
 
-static void test_reasons_of_silent_agents(void **state)
+static void test_reasons_of_silent_agents(void **)
 {
     struct operation o = {.name = "monitor", .spec = "heartbeat:IPaddr2"};
     char reason[OUTPUT_LINE_SIZE];
-    (void)state;
     default_reason_explain(&o, AGENT_NOT_RUNNING, reason);
     assert_string_equal(reason,
                         "monitor gave exit code 7: the agent reports that it is not running");

@@ -88,9 +88,8 @@ static const struct {
      "\tat Web.main(Web.java:5)"},
 };
 
-static void test_the_reason_is_found(void **state)
+static void test_the_reason_is_found(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char copy[1024], found[128] = "", *rest = copy, *line;
         struct error_line words = {.line = found, .size = sizeof(found)};

@@ -20,9 +20,8 @@ static bool is_watched_during_start(const char *device)
     return is_watched;
 }
 
-static void test_a_start_awaits_only_disks_that_it_does_not_create(void **state)
+static void test_a_start_awaits_only_disks_that_it_does_not_create(void **)
 {
-    (void)state;
     assert_true(is_watched_during_start("LABEL=data"));
     assert_true(is_watched_during_start("/dev/no-such-disk"));
     assert_false(is_watched_during_start("/dev/null"));

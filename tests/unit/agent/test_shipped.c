@@ -594,7 +594,7 @@ static void test_anchor_of_a_group(void **state)
 }
 
 /* Each file is what both the model and the runner expect, and names an agent that can be found. */
-static void test_every_definition(void **state)
+static void test_every_definition(void **)
 {
     static const char *const files[] = {"file-share",      "generic-application", "generic-script",
                                         "generic-service", "ip-address",          "network-name",
@@ -602,7 +602,6 @@ static void test_every_definition(void **state)
     struct property_table none = {0};
     char ocf_path[1024];
 
-    (void)state;
     snprintf(ocf_path, sizeof(ocf_path), "%s:/usr/lib/ocf/resource.d", built_path("agents"));
     for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
         struct model *model = model_create();

@@ -186,9 +186,8 @@ static void test_unit_of_an_init_script(void **state)
     }
 }
 
-static void on_observed_unit(void *changes, const char *resource_id, const struct watch_loss *loss)
+static void on_observed_unit(void *changes, const char *, const struct watch_loss *loss)
 {
-    (void)resource_id;
     strcat(changes, !loss ? "back " : loss->is_orderly ? "stopped " : "died ");
 }
 
@@ -222,9 +221,8 @@ static void observe_unit(const char *agent, const char *first_state, const char 
     watch_destroy(watch);
 }
 
-static void test_observer_learns_how_a_unit_ended(void **state)
+static void test_observer_learns_how_a_unit_ended(void **)
 {
-    (void)state;
     observe_unit("systemd:web", "failed", "stopped back stopped back died ");
     observe_unit("lsb:web", "inactive", "stopped back died ");
 }

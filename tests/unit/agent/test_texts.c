@@ -157,7 +157,7 @@ static void test_parameters_without_memory(void **state)
     }
 }
 
-static void test_time_limits_of_metadata(void **state)
+static void test_time_limits_of_metadata(void **)
 {
     static const char xml[] =
         "<action name='start' xtimeout='9' timeout='2m'/><action name=\"stop\"\ttimeout=\"500 "
@@ -174,7 +174,6 @@ static void test_time_limits_of_metadata(void **state)
                  {"monitor", 10, 30000}, {"monitor", 25, 3600000}, {"reload", 0, 0},
                  {"notify", 0, 0},       {"promote", 0, 86400000}, {"other", 0, 0},
                  {"demote", 0, 0}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_int_equal(metadata_timeout_ms(xml, cases[i].operation, cases[i].level), cases[i].ms);
 }
@@ -449,11 +448,10 @@ static void test_output_of_older_release_stays_limited(void **state)
     assert_true(fstat(fd, &st) == 0 && st.st_size == 0);
 }
 
-static void test_logged_output(void **state)
+static void test_logged_output(void **)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
     char reason[OUTPUT_LINE_SIZE];
-    (void)state;
     log_take();
     output_explain("a\n\nb", "r", "stop", true, reason);
     assert_string_equal(log_take(), "info: agent resource=\"r\" operation=stop line=\"a\"\n"

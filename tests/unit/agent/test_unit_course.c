@@ -7,9 +7,8 @@
 static struct unit_course course;
 static int64_t now_ms;
 
-static int reset_course(void **state)
+static int reset_course(void **)
 {
-    (void)state;
     course = (struct unit_course){0};
     now_ms = 0;
     return 0;
@@ -39,40 +38,35 @@ static bool run_once(int64_t pause_ms, int64_t uptime_ms, const char *result)
     return unit_course_is_loop(&course, now_ms);
 }
 
-static void test_loop_needs_three_failures(void **state)
+static void test_loop_needs_three_failures(void **)
 {
-    (void)state;
     assert_false(run_once(0, 60000, "signal"));
     assert_false(run_once(5000, 9999, "exit-code"));
     assert_true(run_once(5000, 1000, "core-dump"));
     assert_string_equal(course.last_failure.result, "core-dump");
 }
 
-static void test_loop_needs_ten_seconds(void **state)
+static void test_loop_needs_ten_seconds(void **)
 {
-    (void)state;
     for (int i = 0; i < 10; i++)
         assert_false(run_once(100, 900, "exit-code"));
     assert_true(run_once(100, 900, "exit-code"));
 }
 
-static void test_single_crashes_are_no_loop(void **state)
+static void test_single_crashes_are_no_loop(void **)
 {
-    (void)state;
     for (int i = 0; i < 10; i++)
         assert_false(run_once(5000, i % 2 ? 1000 : 10000, "signal"));
 }
 
-static void test_success_ends_the_row(void **state)
+static void test_success_ends_the_row(void **)
 {
-    (void)state;
     for (int i = 0; i < 10; i++)
         assert_false(run_once(5000, 1000, i % 3 ? "exit-code" : "success"));
 }
 
-static void test_loop_ends_when_the_unit_stays_up(void **state)
+static void test_loop_ends_when_the_unit_stays_up(void **)
 {
-    (void)state;
     for (int i = 0; i < 3; i++)
         run_once(5000, 1000, "exit-code");
     enter_state("active", "running", "success", 0);
@@ -80,9 +74,8 @@ static void test_loop_ends_when_the_unit_stays_up(void **state)
     assert_false(unit_course_is_loop(&course, now_ms + 10000));
 }
 
-static void test_only_a_job_stops_a_unit(void **state)
+static void test_only_a_job_stops_a_unit(void **)
 {
-    (void)state;
     enter_state("active", "running", "success", 0);
     enter_state("deactivating", "stop-sigterm", "success", 4);
     enter_state("failed", "failed", "exit-code", 0);

@@ -93,9 +93,8 @@ static void run_all_jobs(void)
         run_job();
 }
 
-static void on_check(void *context, const char *resource_id, const char *what)
+static void on_check(void *, const char *, const char *what)
 {
-    (void)context, (void)resource_id;
     the.checks++;
     snprintf(the.what, sizeof(the.what), "%s", what);
 }
@@ -149,9 +148,8 @@ static bool is_end_reported(void)
     return the.checks == before + 1;
 }
 
-static void test_checks_are_limited(void **state)
+static void test_checks_are_limited(void **)
 {
-    (void)state;
     for (int round = 0; round < 2; round++) {
         for (int i = round; i < 5; i++)
             assert_true(is_end_reported());
@@ -176,9 +174,8 @@ static void test_checks_are_limited(void **state)
 }
 
 /* A resource without a process is searched at growing intervals, and only once at a time. */
-static void test_searches_become_rare(void **state)
+static void test_searches_become_rare(void **)
 {
-    (void)state;
     report_running("unit", "other:own:a", 0);
     report_running("odd", "ocf:a", 0);
     for (int round = 0; round < 2; round++) {
@@ -202,10 +199,9 @@ static void test_searches_become_rare(void **state)
 }
 
 /* The program ends on purpose, and removes its pid file. */
-static void test_program_has_a_moment_to_come_back(void **state)
+static void test_program_has_a_moment_to_come_back(void **)
 {
     pid_t pid = watch_new_process("r", true);
-    (void)state;
     for (int i = 0; i < 2; i++) {
         unlink(the.pid_file);
         end_process(pid);
@@ -232,10 +228,9 @@ static void test_program_has_a_moment_to_come_back(void **state)
     assert_true(the.checks == 1 && the.job_count == 0);
 }
 
-static void test_pid_file_that_names_an_ended_process(void **state)
+static void test_pid_file_that_names_an_ended_process(void **)
 {
     const pid_t pid = watch_new_process("r", true);
-    (void)state;
     write_pid(the.pid_file, pid);
     end_process(pid);
     run_job();
@@ -247,9 +242,8 @@ static void test_pid_file_that_names_an_ended_process(void **state)
     assert_int_equal(the.checks, 1);
 }
 
-static void test_pid_file_on_a_disk_that_hangs(void **state)
+static void test_pid_file_on_a_disk_that_hangs(void **)
 {
-    (void)state;
     end_process(watch_new_process("r", true));
     clock_run_ms(MOMENT_MS);
     assert_int_equal(the.checks, 1);
@@ -259,9 +253,8 @@ static void test_pid_file_on_a_disk_that_hangs(void **state)
 }
 
 /* Two searches at the same time may guess the same process. */
-static void test_process_of_another_resource_is_no_guess(void **state)
+static void test_process_of_another_resource_is_no_guess(void **)
 {
-    (void)state;
     end_process(watch_new_process("ended", false));
     the.result = (struct search_result){.pid = start_process(), .is_guess = true};
     const pid_t shared = the.result.pid;
@@ -288,9 +281,8 @@ static void test_process_of_another_resource_is_no_guess(void **state)
 }
 
 /* A list that is being read may lack the process of a later start. */
-static void test_list_is_never_older_than_its_search(void **state)
+static void test_list_is_never_older_than_its_search(void **)
 {
-    (void)state;
     the.needs_list = true;
     report_running("early", "ocf:own:a", 0);
     report_running("late", "ocf:own:a", 0);
@@ -309,9 +301,8 @@ static void test_list_is_never_older_than_its_search(void **state)
     assert_watched("last", the.result.pid);
 }
 
-static void test_outdated_list_is_read_again(void **state)
+static void test_outdated_list_is_read_again(void **)
 {
-    (void)state;
     the.needs_list = the.result.is_outdated = true;
     report_running("r", "ocf:own:a", 0);
     run_job();
@@ -349,9 +340,8 @@ static size_t count_listed_processes(size_t daemons)
     return sum;
 }
 
-static void test_lists_grow_no_faster_than_the_starts(void **state)
+static void test_lists_grow_no_faster_than_the_starts(void **)
 {
-    (void)state;
     the.needs_list = true;
     const size_t few = count_listed_processes(200), many = count_listed_processes(2000);
     assert_in_range(many, few, 10 * few);
@@ -363,9 +353,8 @@ static void test_lists_grow_no_faster_than_the_starts(void **state)
 }
 
 /* A later check renews a watch that could not begin. An end is reported even if its pid file cannot be read. */
-static void test_without_memory(void **state)
+static void test_without_memory(void **)
 {
-    (void)state;
     _cleanup_(parameters_fini) struct parameters p = {0};
     parameters_add(&p, "port", "80");
     for (unsigned n = 1, has_failed = true; has_failed; n++) {
@@ -395,12 +384,11 @@ static void test_without_memory(void **state)
     }
 }
 
-static void test_mount_is_watched_by_the_name_that_the_kernel_lists(void **state)
+static void test_mount_is_watched_by_the_name_that_the_kernel_lists(void **)
 {
     static const char *const names[][2] = {
         {"/", "/"}, {"//", "/"}, {"/proc", "/proc"}, {"/proc//", "/proc"}};
     struct places *all = places_create(the.f->loop);
-    (void)state;
     assert_non_null(all);
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         struct place p = {0};
@@ -417,9 +405,8 @@ static void on_observed_process(void *context, const char *resource_id,
     on_check(context, resource_id, !loss ? "back" : loss->is_orderly ? "stopped" : "died");
 }
 
-static void test_observer_is_told_at_once_and_gets_no_guess(void **state)
+static void test_observer_is_told_at_once_and_gets_no_guess(void **)
 {
-    (void)state;
     watch_destroy(the.watch);
     assert_int_equal(watch_create(&(struct watch_options){the.f->loop, the.f->folder, "agents",
                                                           .observe = on_observed_process},

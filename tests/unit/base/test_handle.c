@@ -30,9 +30,8 @@ static handle_t insert(struct handle_table *t, uint16_t kind, int value)
     return h;
 }
 
-static void test_stale_and_foreign_handles_are_not_found(void **state)
+static void test_stale_and_foreign_handles_are_not_found(void **)
 {
-    (void)state;
     struct handle_table *t = handle_table_create(10);
     released = 0;
     handle_t a = insert(t, KIND_A, 1), b = insert(t, KIND_B, 2);
@@ -72,9 +71,8 @@ static void test_stale_and_foreign_handles_are_not_found(void **state)
     handle_unref(NULL);
 }
 
-static void test_limit_of_open_handles(void **state)
+static void test_limit_of_open_handles(void **)
 {
-    (void)state;
     struct handle_table *t = handle_table_create(100);
     handle_t handles[100], h = 5;
     struct thing extra = {0};
@@ -94,15 +92,13 @@ static void test_limit_of_open_handles(void **state)
     handle_table_destroy(t);
 }
 
-static void no_release(struct handle_object *o)
+static void no_release(struct handle_object *)
 {
-    (void)o;
 }
 
 /* Uses up all 24 bits of a slot's generation, unless the build is a sanitized one. */
-static void test_no_handle_is_reused(void **state)
+static void test_no_handle_is_reused(void **)
 {
-    (void)state;
     struct handle_table *t = handle_table_create(1);
     struct thing thing = {0};
     handle_t first = 0, h = 0, previous = 0;
@@ -156,9 +152,8 @@ static void *insert_and_remove(void *context)
     return NULL;
 }
 
-static void test_many_threads_share_a_table(void **state)
+static void test_many_threads_share_a_table(void **)
 {
-    (void)state;
     struct race c = {.table = handle_table_create(THREADS * ROUNDS)};
     pthread_t threads[THREADS];
     released = 0;
@@ -200,9 +195,8 @@ static void thing_spoil(struct handle_object *o)
     thing_release(o);
 }
 
-static void test_acquire_races_with_remove(void **state)
+static void test_acquire_races_with_remove(void **)
 {
-    (void)state;
     struct shared s = {.table = handle_table_create(4)};
     pthread_t threads[4];
     uint64_t rounds = test_rounds(20000, 1000000);
@@ -243,9 +237,8 @@ static void *acquire_often(void *context)
     return NULL;
 }
 
-static void test_count_of_a_slot_does_not_overflow(void **state)
+static void test_count_of_a_slot_does_not_overflow(void **)
 {
-    (void)state;
     struct shared s = {.table = handle_table_create(4)};
     struct handle_object *held[100];
     pthread_t threads[4];
@@ -268,11 +261,10 @@ static void test_count_of_a_slot_does_not_overflow(void **state)
     handle_table_destroy(s.table);
 }
 
-static void test_a_reference_outlives_the_handle(void **state)
+static void test_a_reference_outlives_the_handle(void **)
 {
     struct handle_table *t = handle_table_create(1);
     const handle_t h = insert(t, KIND_A, 1);
-    (void)state;
     released = 0;
     struct handle_object *o = handle_ref(handle_remove(t, h, KIND_A));
     handle_unref(o);
@@ -282,11 +274,10 @@ static void test_a_reference_outlives_the_handle(void **state)
     handle_table_destroy(t);
 }
 
-static void test_a_following_table_has_other_handles(void **state)
+static void test_a_following_table_has_other_handles(void **)
 {
     struct handle_table *before = handle_table_create(10), *t = handle_table_create(10);
     const handle_t old = insert(before, KIND_A, 1);
-    (void)state;
     handle_table_follow(t, before);
     assert_true(insert(t, KIND_A, 2) != old);
     assert_null(handle_acquire(t, old, KIND_A));
@@ -296,12 +287,11 @@ static void test_a_following_table_has_other_handles(void **state)
     handle_table_destroy(before);
 }
 
-static void test_slots_of_closed_handles_are_used_again(void **state)
+static void test_slots_of_closed_handles_are_used_again(void **)
 {
     const handle_t slot_bits = (1u << 24) - 1;
     struct handle_table *t = handle_table_create(10);
     const handle_t a = insert(t, KIND_A, 1), b = insert(t, KIND_A, 2);
-    (void)state;
     handle_unref(handle_remove(t, a, KIND_A));
     handle_unref(handle_remove(t, b, KIND_A));
     assert_int_equal(insert(t, KIND_A, 3) & slot_bits, b & slot_bits);

@@ -2,10 +2,9 @@
 #include "base/map.h"
 #include "support/test.h"
 
-static void test_keys_without_regard_to_case(void **state)
+static void test_keys_without_regard_to_case(void **)
 {
     int a, b;
-    (void)state;
     _cleanup_(map_destroyp) struct map *m = map_create();
     assert_non_null(m);
     assert_int_equal(map_put(m, "Élan", &a), 0);
@@ -22,20 +21,18 @@ static void test_keys_without_regard_to_case(void **state)
     assert_ptr_equal(map_get(m, ""), &b);
 }
 
-static void test_the_map_keeps_its_own_key(void **state)
+static void test_the_map_keeps_its_own_key(void **)
 {
     char key[] = "name";
-    (void)state;
     _cleanup_(map_destroyp) struct map *m = map_create();
     assert_int_equal(map_put(m, key, key), 0);
     key[0] = 'X';
     assert_ptr_equal(map_get(m, "NAME"), key);
 }
 
-static void test_numbers_as_keys(void **state)
+static void test_numbers_as_keys(void **)
 {
     static const uint64_t keys[] = {0, 1, UINT64_MAX, 1ull << 32, (1ull << 32) + 1, 16, 32, 48};
-    (void)state;
     _cleanup_(map_destroyp) struct map *m = map_create();
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
         assert_int_equal(map_put_number(m, keys[i], (void *)&keys[i]), 0);
@@ -48,9 +45,8 @@ static void test_numbers_as_keys(void **state)
     assert_ptr_equal(map_first(m)->value, &keys[1]);
 }
 
-static void test_entries_have_numbers(void **state)
+static void test_entries_have_numbers(void **)
 {
-    (void)state;
     struct map *m = map_create();
     char keys[100][8];
     assert_non_null(m);
@@ -72,12 +68,11 @@ static void test_entries_have_numbers(void **state)
     map_destroy(m);
 }
 
-static void test_order_is_insertion_order(void **state)
+static void test_order_is_insertion_order(void **)
 {
     enum { COUNT = 5000 };
     static int values[COUNT];
     char key[16];
-    (void)state;
     _cleanup_(map_destroyp) struct map *m = map_create();
 
     for (int i = 0; i < COUNT; i++) {
@@ -131,11 +126,10 @@ static void test_any_changes_keep_the_order_of_a_plain_array(void **)
     }
 }
 
-static void test_keys_with_the_same_hash_differ(void **state)
+static void test_keys_with_the_same_hash_differ(void **)
 {
     char a[2000] = "", b[2000] = "";
     struct map *m = map_create();
-    (void)state;
     memset(a, 'x', sizeof(a) - 1);
     memset(b, 'x', sizeof(b) - 2);
     assert_int_equal(map_put(m, a, a), 0);

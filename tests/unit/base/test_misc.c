@@ -55,9 +55,8 @@ static long number_in(const char *path, const char *name)
     return number;
 }
 
-static void test_descriptor_limit_is_raised_but_not_for_children(void **state)
+static void test_descriptor_limit_is_raised_but_not_for_children(void **)
 {
-    (void)state;
     struct rlimit now, own;
 
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &own), 0);
@@ -81,9 +80,8 @@ static void test_descriptor_limit_is_raised_but_not_for_children(void **state)
     assert_true(now.rlim_cur == 64);
 }
 
-static void test_error_codes_are_unique_and_explained(void **state)
+static void test_error_codes_are_unique_and_explained(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
         assert_non_null(error_sentence(codes[i].number));
         for (size_t k = 0; k < i; k++)
@@ -92,9 +90,8 @@ static void test_error_codes_are_unique_and_explained(void **state)
     assert_null(error_sentence(0xDEADBEEF));
 }
 
-static void test_error_codes_are_those_of_windows(void **state)
+static void test_error_codes_are_those_of_windows(void **)
 {
-    (void)state;
     if (access(WINERROR, R_OK) < 0) {
         print_message("skipped: %s is not installed\n", WINERROR);
         skip();
@@ -112,9 +109,8 @@ static void test_error_codes_are_those_of_windows(void **state)
     }
 }
 
-static void test_errno_becomes_a_code(void **state)
+static void test_errno_becomes_a_code(void **)
 {
-    (void)state;
     assert_int_equal(error_from_errno(0), ERR_SUCCESS);
     assert_int_equal(error_from_errno(ENOMEM), ERR_NOT_ENOUGH_MEMORY);
     assert_int_equal(error_from_errno(-ECONNRESET), ERR_RPC_S_CALL_FAILED);
@@ -123,10 +119,9 @@ static void test_errno_becomes_a_code(void **state)
         assert_int_not_equal(error_from_errno(-e), ERR_SUCCESS);
 }
 
-static void test_ids_are_random_version_4(void **state)
+static void test_ids_are_random_version_4(void **)
 {
     char ids[100][GUID_TEXT_SIZE];
-    (void)state;
     for (int i = 0; i < 100; i++) {
         assert_int_equal(guid_make(ids[i]), 0);
         assert_int_equal(strlen(ids[i]), 36);
@@ -150,14 +145,13 @@ static void test_ids_are_random_version_4(void **state)
         }
 }
 
-static void test_base64(void **state)
+static void test_base64(void **)
 {
     static const char *const known[][2] = {
         {"", ""}, {"f", "Zg=="}, {"fo", "Zm8="}, {"foo", "Zm9v"}, {"foob", "Zm9vYg=="}};
     static const char *const bad[] = {
         "Z",        "Zg=",     "Zg",   "Z===",  "====", "Zh==", "Zm9=", "Zm 9", "Zg==A",
         "Zg==Zg==", "Zm9\x80", "Zg=A", "QUJDR", "QUJ{", "QUJ`", "QUJ[", "QUJ@", "QUJ:"};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
         _cleanup_(buffer_fini) struct buffer text = {0};
         assert_int_equal(base64_append(&text, known[i][0], strlen(known[i][0])), 0);
@@ -191,10 +185,9 @@ static void test_base64(void **state)
     }
 }
 
-static void test_json_is_written(void **state)
+static void test_json_is_written(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     json_begin(&b, '{');
     json_key(&b, "text");
     json_put_text(&b, "a\"b\\c\n\x1f \xc3\xa4:");
@@ -225,10 +218,9 @@ static void test_json_is_written(void **state)
     assert_true(buffer_failed(&b));
 }
 
-static void test_json_for_users_is_written(void **state)
+static void test_json_for_users_is_written(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0}, shown = {0};
-    (void)state;
     json_begin(&b, '{');
     json_put_key(&b, "a long\"key:{");
     json_begin(&b, '[');
@@ -249,12 +241,11 @@ static void test_json_for_users_is_written(void **state)
                         "    \"a\\u0000\",\n    null,\n    {}\n  ]\n}\"\\u007f\"\n1");
 }
 
-static void test_json_is_indented_in_pieces(void **state)
+static void test_json_is_indented_in_pieces(void **)
 {
     static const char *const pieces[] = {"{\"a\":[{", "\"b\":[]},{", "\"c\":\"\x7f\"}]}"};
     _cleanup_(buffer_fini) struct buffer shown = {0};
     size_t depth = 0;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(pieces); i++)
         depth = json_append_indented(&shown, pieces[i], strlen(pieces[i]), depth);
     buffer_append_zero(&shown, 1);
@@ -262,10 +253,9 @@ static void test_json_is_indented_in_pieces(void **state)
                                             "    {\n      \"c\": \"\\u007f\"\n    }\n  ]\n}");
 }
 
-static void test_buffer_and_reader_agree(void **state)
+static void test_buffer_and_reader_agree(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     buffer_append(&b, "x", 1);
     buffer_append_u16(&b, 0x1234);
     buffer_align(&b, 8);
@@ -396,14 +386,14 @@ static void expect_lines_or_their_count(int reader, int writer)
     assert_int_equal(flags_in_stall, flags);
 }
 
-static void test_stalled_pipe(_unused_ void **state)
+static void test_stalled_pipe(void **)
 {
     int ends[2];
     assert_int_equal(pipe(ends), 0);
     expect_lines_or_their_count(ends[0], ends[1]);
 }
 
-static void test_stalled_nonblocking_pipe(_unused_ void **state)
+static void test_stalled_nonblocking_pipe(void **)
 {
     int ends[2];
     assert_int_equal(pipe(ends), 0);
@@ -411,14 +401,14 @@ static void test_stalled_nonblocking_pipe(_unused_ void **state)
     expect_lines_or_their_count(ends[0], ends[1]);
 }
 
-static void test_stalled_socket(_unused_ void **state)
+static void test_stalled_socket(void **)
 {
     int ends[2];
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
     expect_lines_or_their_count(ends[0], ends[1]);
 }
 
-static void test_stalled_terminal(_unused_ void **state)
+static void test_stalled_terminal(void **)
 {
     char name[64];
     const int master = posix_openpt(O_RDWR | O_NOCTTY);
@@ -429,10 +419,9 @@ static void test_stalled_terminal(_unused_ void **state)
     expect_lines_or_their_count(master, terminal);
 }
 
-static void test_log(void **state)
+static void test_log(void **)
 {
     char out[16384];
-    (void)state;
     log_of(write_lines, false, out, sizeof(out));
     assert_string_equal(out, "started name=\"a \\\"b\\\"\\\\ \"\ntwo lines\n");
     log_of(write_lines, true, out, sizeof(out));
@@ -450,11 +439,10 @@ static void test_log(void **state)
     assert_int_equal(log_level_from_name("loud"), -EINVAL);
 }
 
-static void test_a_buffer_is_taken_with_its_size(void **state)
+static void test_a_buffer_is_taken_with_its_size(void **)
 {
     struct buffer b = {0};
     size_t size = 0;
-    (void)state;
     assert_int_equal(buffer_printf(&b, "%256s", "x"), 0);
     assert_true(b.capacity > 256); /* vsnprintf() has written a NUL there */
     free(buffer_take(&b, &size));
@@ -462,10 +450,9 @@ static void test_a_buffer_is_taken_with_its_size(void **state)
     assert_null(b.data);
 }
 
-static void test_a_failed_buffer_takes_nothing(void **state)
+static void test_a_failed_buffer_takes_nothing(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     assert_int_equal(base64_append(&b, "", SIZE_MAX), -ENOMEM);
     assert_true(buffer_failed(&b));
     buffer_put_u32(&b, 8, 1);
@@ -473,10 +460,9 @@ static void test_a_failed_buffer_takes_nothing(void **state)
     assert_int_equal(b.size, 0);
 }
 
-static void test_quoted_values_fit_and_have_no_control_characters(void **state)
+static void test_quoted_values_fit_and_have_no_control_characters(void **)
 {
     char out[LOG_QUOTE_SIZE + 1], value[2 * LOG_QUOTE_SIZE] = "";
-    (void)state;
     memset(out, 'x', sizeof(out));
     assert_string_equal(log_quote_into(out, "\x1F!\x7F~\x80"), "\" ! ~\x80\"");
     assert_string_equal(log_quote_into(out, NULL), "\"\"");
@@ -497,18 +483,16 @@ static void write_to_closed_stream(void)
         _exit(1);
 }
 
-static void test_the_log_keeps_errno(void **state)
+static void test_the_log_keeps_errno(void **)
 {
     char out[16];
-    (void)state;
     log_of(write_to_closed_stream, false, out, sizeof(out));
     assert_string_equal(out, "first\n");
 }
 
-static void test_only_an_own_descriptor_is_used(void **state)
+static void test_only_an_own_descriptor_is_used(void **)
 {
     int mine[2], other[2];
-    (void)state;
     assert_return_code(pipe(mine) | pipe(other), errno);
     struct own_fd kept = own_fd(mine[0]), replaced = own_fd(mine[1]);
     assert_int_equal(own_fd_get(&kept), mine[0]);
@@ -523,17 +507,15 @@ static void test_only_an_own_descriptor_is_used(void **state)
     assert_return_code(close(mine[1]) | close(other[0]) | close(other[1]), errno);
 }
 
-static void test_disks_that_write_in_place(void **state)
+static void test_disks_that_write_in_place(void **)
 {
-    (void)state;
     assert_true(disk_writes_in_place("/dev/shm"));
     assert_false(disk_writes_in_place("/proc"));
     assert_false(disk_writes_in_place("/proc/none"));
 }
 
-static void test_an_error_of_a_request_that_has_begun_leaves_its_outcome_open(void **state)
+static void test_an_error_of_a_request_that_has_begun_leaves_its_outcome_open(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
         const uint32_t code = codes[i].number;
         const bool says_nothing_happened =
@@ -545,23 +527,21 @@ static void test_an_error_of_a_request_that_has_begun_leaves_its_outcome_open(vo
     }
 }
 
-static void test_base64_has_the_usual_digits(void **state)
+static void test_base64_has_the_usual_digits(void **)
 {
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     _cleanup_free_ uint8_t *data = NULL;
     size_t size = 0;
 
-    (void)state;
     assert_int_equal(base64_decode(digits, &data, &size), 0);
     for (size_t i = 0; i < 64; i++)
         assert_int_equal((data[i * 6 / 8] << 8 | data[i * 6 / 8 + 1]) >> (10 - i * 6 % 8) & 63, i);
 }
 
-static void test_a_buffer_drops_its_beginning(void **state)
+static void test_a_buffer_drops_its_beginning(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
 
-    (void)state;
     buffer_append(&b, "abcdef", 6);
     buffer_drop(&b, 2);
     assert_memory_equal(b.data, "cdef", 4);
@@ -569,9 +549,8 @@ static void test_a_buffer_drops_its_beginning(void **state)
     assert_true(b.size == 1 && b.data[0] == 'f');
 }
 
-static void test_names_of_signals(void **state)
+static void test_names_of_signals(void **)
 {
-    (void)state;
     assert_int_equal(signal_from_name("HUP"), SIGHUP);
     assert_int_equal(signal_from_name("sigint"), SIGINT);
     assert_int_equal(signal_from_name("SIGSYS"), SIGSYS);

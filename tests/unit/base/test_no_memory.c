@@ -39,9 +39,8 @@ static int fill_a_map(struct buffer *out)
     return r;
 }
 
-static void keep_object(struct handle_object *o)
+static void keep_object(struct handle_object *)
 {
-    (void)o;
 }
 
 static int fill_a_handle_table(struct buffer *out)
@@ -148,13 +147,12 @@ static int register_for_events(struct buffer *out)
     return result;
 }
 
-static void test_each_allocation_may_fail(void **state)
+static void test_each_allocation_may_fail(void **)
 {
     static int (*const functions[])(struct buffer *out) = {
         check_a_link,   fill_a_map,         fill_a_handle_table, convert_texts,
         write_json,     encode_properties,  encode_changes,      convert_wide_texts,
         encode_a_batch, register_for_events};
-    (void)state;
     memset(long_text, 'x', sizeof(long_text) - 1);
     long_text[300] = ' ';
     for (size_t i = 0; i < ARRAY_SIZE(functions); i++) {

@@ -21,7 +21,7 @@ static bool is_listed(pid_t wanted)
     return pid == wanted;
 }
 
-static void test_life_of_a_child(_unused_ void **state)
+static void test_life_of_a_child(void **)
 {
     struct proc_stat own, child;
     char name[PROC_NAME_SIZE];
@@ -54,7 +54,7 @@ static void test_life_of_a_child(_unused_ void **state)
     assert_int_equal(proc_read_file(pid, "environ", &(struct buffer){0}), -ENOENT);
 }
 
-static void test_variables(_unused_ void **state)
+static void test_variables(void **)
 {
     _cleanup_(buffer_fini) struct buffer environment = {0};
     assert_int_equal(proc_read_file(getpid(), "environ", &environment), 0);
@@ -71,7 +71,7 @@ static unsigned count_ticks_until_hung(pid_t pid)
     return count;
 }
 
-static void test_busy_process_has_more_time_than_hung_one(_unused_ void **state)
+static void test_busy_process_has_more_time_than_hung_one(void **)
 {
     siginfo_t info;
     const pid_t pid = fork();

@@ -2,9 +2,8 @@
 #include "base/quota.h"
 #include "support/test.h"
 
-static void all_levels_are_charged_or_none(void **state)
+static void all_levels_are_charged_or_none(void **)
 {
-    (void)state;
     struct quota whole = {.max = 10}, half = {.parent = &whole, .max = 5},
                  other = {.parent = &whole, .max = 8};
     assert_true(quota_take(&half, 5));
@@ -20,9 +19,8 @@ static void all_levels_are_charged_or_none(void **state)
     assert_true(quota_take(&half, 0));
 }
 
-static void a_forced_charge_may_exceed_the_limit(void **state)
+static void a_forced_charge_may_exceed_the_limit(void **)
 {
-    (void)state;
     struct quota whole = {.max = 1}, part = {.parent = &whole, .max = 1};
     quota_take_anyway(&part, 3);
     assert_false(quota_take(&part, 0));
@@ -31,9 +29,8 @@ static void a_forced_charge_may_exceed_the_limit(void **state)
     assert_true(quota_take(&part, 1));
 }
 
-static void no_quota_is_no_limit(void **state)
+static void no_quota_is_no_limit(void **)
 {
-    (void)state;
     assert_true(quota_take(NULL, UINT64_MAX));
     quota_give(NULL, UINT64_MAX);
 }

@@ -16,9 +16,8 @@ static const char *const odd_texts[] = {"",
                                         "Latin-1 \xe9",
                                         "Grüße 100%"};
 
-static void test_a_shell_reads_the_text_back(void **state)
+static void test_a_shell_reads_the_text_back(void **)
 {
-    (void)state;
     for (size_t i = 0; i < 2 * sizeof odd_texts / sizeof odd_texts[0]; i++) {
         const char *text = odd_texts[i / 2];
         char command[QUOTE_WORD_SIZE + 32], shown[sizeof command], wanted[100], *out = NULL,
@@ -36,19 +35,17 @@ static void test_a_shell_reads_the_text_back(void **state)
     }
 }
 
-static void test_a_name_is_no_option(void **state)
+static void test_a_name_is_no_option(void **)
 {
-    (void)state;
     assert_string_equal(shell_name("web", "--wait"), "'web' --wait");
     assert_string_equal(shell_name("--host=x", "--wait"), "--wait -- '--host=x'");
     assert_string_equal(shell_escaped_name("-a b"), "-- -a\\ b");
     assert_string_equal(shell_escaped("node-1.example.org"), "node-1.example.org");
 }
 
-static void test_a_word_is_never_cut(void **state)
+static void test_a_word_is_never_cut(void **)
 {
     char text[QUOTE_WORD_SIZE] = "";
-    (void)state;
     memset(text, 'x', sizeof text - 3);
     assert_int_equal(strlen(shell_word(text)), sizeof text - 1);
     assert_string_equal(shell_name(text, "--wait"), "NAME");
@@ -57,10 +54,9 @@ static void test_a_word_is_never_cut(void **state)
     assert_string_equal(shell_name(text, ""), "NAME");
 }
 
-static void test_a_terminal_gets_only_text(void **state)
+static void test_a_terminal_gets_only_text(void **)
 {
     char out[64];
-    (void)state;
     quote_for_terminal(out, sizeof out, "ü\033\xc2\x9b\xe2\x80\xae\x9b\n\t\x7f", "\n");
     assert_string_equal(out, "ü\\u001b\\u009b\\u202e\\x9b\n\\u0009\\u007f");
     assert_int_equal(quote_for_terminal(out, 3, "aüb", ""), 4);

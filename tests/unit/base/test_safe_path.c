@@ -48,9 +48,8 @@ static void check_writers_of_the_program(void)
     assert_true(copy_trusts("0:0", "757", "0:54321", "666"));
 }
 
-static void who_may_replace_a_file(void **state)
+static void who_may_replace_a_file(void **)
 {
-    (void)state;
     char folder[] = "/tmp/trust-XXXXXX";
     assert_non_null(mkdtemp(folder));
     if (chown(folder, 0, 0) < 0) {

@@ -17,9 +17,8 @@ static void expect(const char *line, int result, const char *words)
     assert_string_equal((char *)b.data, words);
 }
 
-static void test_lines(void **state)
+static void test_lines(void **)
 {
-    (void)state;
     expect("", 0, "");
     expect(" A=1\tB=2\n", 0, "A=1|B=2|");
     expect("'A=one two' B=\"it's\" \"\"", 0, "A=one two|B=it's||");
@@ -31,12 +30,11 @@ static void test_lines(void **state)
     expect("a \"b\\\"", -EINVAL, NULL);
 }
 
-static void test_what_is_joined_is_split(void **state)
+static void test_what_is_joined_is_split(void **)
 {
     static const char *const words[] = {"plain",   "",           "two words", "it's",
                                         "a\"b\\c", "two\nlines", "$x"};
     _cleanup_(buffer_fini) struct buffer line = {0}, again = {0};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         assert_int_equal(shell_words_append(&line, words[i]), 0);
     assert_int_equal(buffer_append(&line, "", 1), 0);
@@ -49,7 +47,7 @@ static void test_what_is_joined_is_split(void **state)
     assert_ptr_equal(at, again.data + again.size);
 }
 
-static void test_slips_between_words(void **state)
+static void test_slips_between_words(void **)
 {
     static const struct {
         const char *a, *b;
@@ -61,7 +59,6 @@ static void test_slips_between_words(void **state)
         {"aab", "b", 2},    {"abab", "ba", 2},        {"abcd", "badc", 2},
     };
     char longest[LONGEST_SLIPS + 2] = "";
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         assert_int_equal(edit_distance(cases[i].a, cases[i].b), cases[i].slips);
         assert_int_equal(edit_distance(cases[i].b, cases[i].a), cases[i].slips);
@@ -73,9 +70,8 @@ static void test_slips_between_words(void **state)
     assert_int_equal(edit_distance(longest + 1, longest), LONGEST_SLIPS);
 }
 
-static void test_each_special_character_is_quoted(void **state)
+static void test_each_special_character_is_quoted(void **)
 {
-    (void)state;
     for (const char *c = "\t\"\\"; *c; c++) {
         _cleanup_(buffer_fini) struct buffer line = {0};
         assert_int_equal(shell_words_append(&line, (char[]){*c, 0}), 0);

@@ -8,9 +8,8 @@
 #include "base/text.h"
 #include "support/test.h"
 
-static void test_utf8_takes_every_code_point_and_nothing_else(void **state)
+static void test_utf8_takes_every_code_point_and_nothing_else(void **)
 {
-    (void)state;
     for (uint32_t c = 0; c < 0x111000; c++) {
         char bytes[4];
         uint32_t back = 0xFFFFFFFF;
@@ -25,7 +24,7 @@ static void test_utf8_takes_every_code_point_and_nothing_else(void **state)
     }
 }
 
-static void test_malformed_utf8_is_refused(void **state)
+static void test_malformed_utf8_is_refused(void **)
 {
     static const char *const malformed[] = {
         "\x80",
@@ -44,7 +43,6 @@ static void test_malformed_utf8_is_refused(void **state)
         "\xF0\x9F\x98\x28",
         "\xFE\xFE",
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(malformed); i++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         assert_false(text_is_utf8(malformed[i], strlen(malformed[i])));
@@ -59,9 +57,8 @@ static void test_malformed_utf8_is_refused(void **state)
     assert_true(text_is_utf8("", 0));
 }
 
-static void test_malformed_utf8_is_replaced(void **state)
+static void test_malformed_utf8_is_replaced(void **)
 {
-    (void)state;
     char broken[] = "a\xff\xfez\xc3\xa4\xed\xa0\x80\xe2\x82";
     text_make_utf8(broken);
     assert_string_equal(broken, "a??z\xc3\xa4?????");
@@ -70,7 +67,7 @@ static void test_malformed_utf8_is_replaced(void **state)
     assert_string_equal(good, "gr\xc3\xbc\xc3\x9f");
 }
 
-static void test_case_is_folded(void **state)
+static void test_case_is_folded(void **)
 {
     static const char *const equal[][2] = {
         {"Disk Q:", "dISK q:"}, {"École", "éCOLE"}, {"ΟΔΟΣ", "οδοσ"},
@@ -80,7 +77,6 @@ static void test_case_is_folded(void **state)
         {"a", "b"},       {"a", "aa"}, {"", "a"},  {"É", "E"}, {"straße", "STRASSE"},
         {"dısk", "DISK"}, {"ſ", "S"},  {"[", "{"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(equal); i++) {
         assert_true(text_equal(equal[i][0], equal[i][1]));
         assert_true(text_hash(equal[i][0]) == text_hash(equal[i][1]));
@@ -96,10 +92,9 @@ static void test_case_is_folded(void **state)
 }
 
 /* Its time is limited, however long the text is. */
-static void test_end_of_long_text_is_not_hashed(void **state)
+static void test_end_of_long_text_is_not_hashed(void **)
 {
     char text[5000];
-    (void)state;
     memset(text, 'a', sizeof(text));
     text[sizeof(text) - 1] = '\0';
     const uint64_t hash = text_hash(text);
@@ -109,9 +104,8 @@ static void test_end_of_long_text_is_not_hashed(void **state)
     assert_true(text_hash(text) != hash);
 }
 
-static void test_paths(void **state)
+static void test_paths(void **)
 {
-    (void)state;
     assert_true(text_path_within("Resources\\x", "resources"));
     assert_true(text_path_within("Resources", "RESOURCES"));
     assert_true(text_path_within("anything", ""));
@@ -122,11 +116,10 @@ static void test_paths(void **state)
     assert_false(text_path_within("", "Resources"));
 }
 
-static void test_utf16_round_trip(void **state)
+static void test_utf16_round_trip(void **)
 {
     static const char *const texts[] = {"",     "Physical Disk", "Größe",
                                         "磁盘", "a😀b",          "\xEF\xBF\xBF"};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         _cleanup_free_ char *back = NULL;
@@ -175,7 +168,7 @@ static void check_among_ascii(size_t before, const char *other, const char *wide
     assert_int_equal(utf16_length(back), before + units + after);
 }
 
-static void test_other_characters_at_the_edges_of_words(void **state)
+static void test_other_characters_at_the_edges_of_words(void **)
 {
     static const struct {
         const char *utf8, *wide; /* wide is NULL if the text is malformed */
@@ -188,14 +181,13 @@ static void test_other_characters_at_the_edges_of_words(void **state)
                   {"\x80", NULL, 0},
                   {"\xC3", NULL, 0},
                   {"\xFF", NULL, 0}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(others); i++)
         for (size_t before = 0; before <= 25; before++)
             for (size_t after = 0; after <= 17; after++)
                 check_among_ascii(before, others[i].utf8, others[i].wide, others[i].units, after);
 }
 
-static void test_utf16_at_the_ends_of_the_surrogates(void **state)
+static void test_utf16_at_the_ends_of_the_surrogates(void **)
 {
     static const struct {
         uint16_t units[3];
@@ -216,7 +208,6 @@ static void test_utf16_at_the_ends_of_the_surrogates(void **state)
         {{0xD800, 'a'}, 2, NULL},
         {{'a', 0xD800}, 2, NULL},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(buffer_fini) struct buffer wire = {0}, again = {0};
         _cleanup_free_ char *text = NULL;
@@ -236,18 +227,16 @@ static void test_utf16_at_the_ends_of_the_surrogates(void **state)
     }
 }
 
-static void test_utf16_ends_at_a_nul(void **state)
+static void test_utf16_ends_at_a_nul(void **)
 {
     _cleanup_free_ char *text = NULL;
-    (void)state;
     assert_int_equal(utf16_to_utf8((const uint8_t *)"a\0\0\0\0\xDC", 3, &text), 0);
     assert_string_equal(text, "a");
 }
 
-static void test_a_sequence_must_end_within_the_size(void **state)
+static void test_a_sequence_must_end_within_the_size(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     assert_false(text_is_utf8("a\xC3\xA4", 2));
     assert_int_equal(utf16_append_bytes(&b, "a\xC3\xA4", 2, true), -EILSEQ);
     assert_int_equal(b.size, 0);
@@ -256,23 +245,21 @@ static void test_a_sequence_must_end_within_the_size(void **state)
     assert_false(text_is_utf8("\xF9\x80\x80\x80", 4));
 }
 
-static void test_malformed_bytes_are_compared_and_counted(void **state)
+static void test_malformed_bytes_are_compared_and_counted(void **)
 {
-    (void)state;
     assert_true(text_equal("a\xFF", "A\xFF"));
     assert_true(text_compare("a\xFE", "a\xFF") < 0);
     assert_true(text_compare("\x80", "\xF4\x8F\xBF\xBF") > 0);
     assert_int_equal(utf16_length("a\xFF-"), 3);
 }
 
-static void test_only_letters_of_ascii_are_folded(void **state)
+static void test_only_letters_of_ascii_are_folded(void **)
 {
-    (void)state;
     for (uint32_t c = 0; c <= 0x80; c++)
         assert_int_equal(text_fold_codepoint(c), c >= 'a' && c <= 'z' ? c - 32 : c);
 }
 
-static void test_a_file_is_decoded_by_its_mark(void **state)
+static void test_a_file_is_decoded_by_its_mark(void **)
 {
 #define FILE_OF(bytes) bytes, sizeof(bytes) - 1
     static const struct {
@@ -290,7 +277,6 @@ static void test_a_file_is_decoded_by_its_mark(void **state)
         {FILE_OF("\xfe\xff\0x\0"), NULL},
         {FILE_OF("\xff\xfe\0\xd8"), NULL},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_free_ char *text = NULL;
         assert_int_equal(file_text_decode(cases[i].data, cases[i].size, &text),
@@ -300,11 +286,10 @@ static void test_a_file_is_decoded_by_its_mark(void **state)
     }
 }
 
-static void test_a_time_names_its_zone(void **state)
+static void test_a_time_names_its_zone(void **)
 {
     char text[32];
 
-    (void)state;
     setenv("TZ", "AAA-5", 1);
     tzset();
     text_time(1700000000999999999, text);
@@ -315,7 +300,7 @@ static void test_a_time_names_its_zone(void **state)
     assert_string_equal(text, "2023-11-14 22:13:20 UTC");
 }
 
-static void test_only_the_start_of_a_reason_says_how_a_program_ended(void **state)
+static void test_only_the_start_of_a_reason_says_how_a_program_ended(void **)
 {
     static const struct {
         const char *reason;
@@ -336,7 +321,6 @@ static void test_only_the_start_of_a_reason_says_how_a_program_ended(void **stat
         {"exit code ", -1},
         {"", -1},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct failure f = {0};
         exit_note_read_end(cases[i].reason, &f);

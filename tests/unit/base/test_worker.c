@@ -46,9 +46,8 @@ static void wait_for(const struct hanging *h)
     assert_int_equal(read(h->begun[0], &byte, 1), 1);
 }
 
-static void others_run_beside_a_job_that_hangs(void **state)
+static void others_run_beside_a_job_that_hangs(void **)
 {
-    (void)state;
     struct hanging jobs[2] = {0};
     struct worker *w = begin_two(jobs, 2);
     for (size_t i = 0; i < ARRAY_SIZE(jobs); i++)
@@ -60,9 +59,8 @@ static void others_run_beside_a_job_that_hangs(void **state)
 }
 
 /* The second job is told that it did not run. */
-static void a_job_that_hangs_is_left(void **state)
+static void a_job_that_hangs_is_left(void **)
 {
-    (void)state;
     static struct hanging jobs[2];
     struct worker *w = begin_two(jobs, 1);
     wait_for(&jobs[0]);
@@ -100,9 +98,8 @@ static void submit_all(struct worker *w, struct quick *jobs, size_t count)
 }
 
 /* The worker is idle between the rounds. */
-static void jobs_end_in_their_order(void **state)
+static void jobs_end_in_their_order(void **)
 {
-    (void)state;
     struct quick jobs[3];
     struct worker *w = NULL;
     assert_int_equal(worker_create(loop, "test", 1, &w), 0);
@@ -121,9 +118,8 @@ static void jobs_end_in_their_order(void **state)
 }
 
 /* A job that has not run has its end too. */
-static void every_job_has_its_end(void **state)
+static void every_job_has_its_end(void **)
 {
-    (void)state;
     static struct quick jobs[20000];
     struct worker *w = NULL;
     assert_int_equal(worker_create(loop, "test", 1, &w), 0);
@@ -150,9 +146,8 @@ static void end_observation(struct worker_job *job)
     container_of(job, struct observed, job)->has_ended = true;
 }
 
-static void one_thread_without_signals_does_one_job_after_another(void **state)
+static void one_thread_without_signals_does_one_job_after_another(void **)
 {
-    (void)state;
     struct observed o = {.job = {.run = observe_thread, .done = end_observation}};
     const size_t descriptors = count_descriptors();
     struct worker *w = NULL;
@@ -172,9 +167,8 @@ static void one_thread_without_signals_does_one_job_after_another(void **state)
     assert_int_equal(count_descriptors(), descriptors);
 }
 
-static int make_loop(void **state)
+static int make_loop(void **)
 {
-    (void)state;
     return sd_event_new(&loop);
 }
 

@@ -3,9 +3,8 @@
 #include "change/change.h"
 #include "support/test.h"
 
-static void test_the_table_is_whole(void **state)
+static void test_the_table_is_whole(void **)
 {
-    (void)state;
     for (unsigned k = CHANGE_NONE + 1; k < CHANGE_KIND_COUNT; k++) {
         const struct change_kind_info *i = change_kind_info(k);
         assert_non_null(i->json);
@@ -30,7 +29,7 @@ static void test_the_table_is_whole(void **state)
 }
 
 /* Spot checks against numbers written out, so that a shifted table is seen. */
-static void test_known_numbers(void **state)
+static void test_known_numbers(void **)
 {
     static const struct {
         enum change_kind kind;
@@ -50,7 +49,6 @@ static void test_known_numbers(void **state)
         {CHANGE_RESOURCE_TERMINAL_STATE, 0, 3, 0x400},
         {CHANGE_CLUSTER_RENAME, 0x40000000, 1, 0x400},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
         const struct change_kind_info *info = change_kind_info(known[i].kind);
         assert_int_equal(info->v1, known[i].v1);
@@ -68,9 +66,8 @@ static const struct change sample = {
     .type_name = NULL,
 };
 
-static void test_fields(void **state)
+static void test_fields(void **)
 {
-    (void)state;
     assert_string_equal(change_field_text(&sample, FIELD_EMPTY), "");
     assert_string_equal(change_field_text(&sample, FIELD_OBJECT), "obj");
     assert_string_equal(change_field_text(&sample, FIELD_PARENT), "grp");
@@ -93,14 +90,13 @@ static void assert_v2(enum change_kind kind, struct change_value old_value,
         assert_memory_equal(out.data, bytes, size);
 }
 
-static void test_version_2_buffers(void **state)
+static void test_version_2_buffers(void **)
 {
     const struct change_value none = {0}, online = {VALUE_NUMBER, 2, NULL, 0},
                               text = {VALUE_TEXT, 0, "aé", 3},
                               list = {VALUE_TEXT_LIST, 0, "1\00012\0", 5},
                               empty_list = {VALUE_TEXT_LIST, 0, NULL, 0},
                               bytes = {VALUE_BYTES, 0, "\1\0\2", 3};
-    (void)state;
     assert_v2(CHANGE_RESOURCE_STATE, none, online, "\2\0\0\0", 4);
     assert_v2(CHANGE_NODE_DELETED, online, none, "\2\0\0\0", 4);
     assert_v2(CHANGE_RESOURCE_OWNER_GROUP, none, text, "a\0\xE9\0\0\0", 6);
@@ -121,9 +117,8 @@ static void test_version_2_buffers(void **state)
     assert_int_equal(out.size, 1);
 }
 
-static void test_states_and_reasons(void **state)
+static void test_states_and_reasons(void **)
 {
-    (void)state;
     assert_string_equal(object_state_name(OBJECT_RESOURCE, 2), "Online");
     assert_string_equal(object_state_name(OBJECT_RESOURCE, 130), "OfflinePending");
     assert_string_equal(object_state_name(OBJECT_GROUP, 2), "Failed");

@@ -50,10 +50,9 @@ static int decode_exactly(const uint8_t *data, size_t size, struct property_tabl
     return r;
 }
 
-static void test_table(void **state)
+static void test_table(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0}, before = {0};
-    (void)state;
     fill(&t);
     fill(&before);
     const size_t count = t.count;
@@ -77,11 +76,10 @@ static void test_table(void **state)
     assert_string_equal(t.items[1].name, "RestartThreshold");
 }
 
-static void test_round_trip(void **state)
+static void test_round_trip(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0}, back = {0};
     _cleanup_(buffer_fini) struct buffer out = {0}, again = {0};
-    (void)state;
     fill(&t);
     assert_int_equal(property_list_encode(&t, &out), 0);
     assert_int_equal(out.size % 4, 0);
@@ -98,7 +96,7 @@ static void test_round_trip(void **state)
     assert_same_table(&t, &back);
 }
 
-static void test_bytes_on_the_wire(void **state)
+static void test_bytes_on_the_wire(void **)
 {
     static const uint8_t wanted[] = {
         2, 0, 0, 0,                                         /* count */
@@ -113,7 +111,6 @@ static void test_bytes_on_the_wire(void **state)
     };
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
-    (void)state;
     assert_int_equal(property_set_dword(&t, "D", 0x04030201), 0);
     put(&t, "Ex", PROPERTY_EXPAND_SZ, 0, "ab", 3);
     buffer_append(&out, "x", 1); /* padding counts from the list's own start */
@@ -122,11 +119,10 @@ static void test_bytes_on_the_wire(void **state)
     assert_memory_equal(out.data + 1, wanted, sizeof(wanted));
 }
 
-static void test_formats_and_names(void **state)
+static void test_formats_and_names(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0}, formats = {0}, none = {0};
     _cleanup_(buffer_fini) struct buffer out = {0}, names = {0};
-    (void)state;
     fill(&t);
     assert_int_equal(property_formats_encode(&t, &out), 0);
     assert_memory_equal(out.data + out.size - 8, "\0\0\0\0\0\0\0\0", 8); /* end marks */
@@ -147,12 +143,11 @@ static void test_formats_and_names(void **state)
     assert_memory_equal(names.data, "A\0\0\0B\0c\0\0\0\0\0", 12);
 }
 
-static void test_cut_short_at_every_length(void **state)
+static void test_cut_short_at_every_length(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
     struct property_table untouched = {.count = 77};
-    (void)state;
     fill(&t);
     assert_int_equal(property_list_encode(&t, &out), 0);
     for (size_t size = 0; size < out.size - 4; size++)
@@ -164,13 +159,12 @@ static void test_cut_short_at_every_length(void **state)
     assert_same_table(&t, &back);
 }
 
-static void test_every_byte_damaged(void **state)
+static void test_every_byte_damaged(void **)
 {
     static const uint8_t values[] = {0, 1, 2, 3, 4, 7, 0x7F, 0x80, 0xD8, 0xDC, 0xFE, 0xFF};
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
     int refused = 0;
-    (void)state;
     fill(&t);
     assert_int_equal(property_list_encode(&t, &out), 0);
     for (size_t at = 0; at < out.size; at++) {
@@ -207,7 +201,7 @@ static int decode_value(uint32_t syntax, const void *data, uint32_t length,
     return decode_exactly(b.data, b.size, ret);
 }
 
-static void test_values_that_cannot_be(void **state)
+static void test_values_that_cannot_be(void **)
 {
     static const struct {
         uint32_t syntax;
@@ -228,7 +222,6 @@ static void test_values_that_cannot_be(void **state)
         {0x00020002, "\1\0\0\0", 4},       /* a resource class is no value */
         {0x00040003, "M\0\0\0", 4},        /* a name for a value */
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
         struct property_table untouched = {.count = 77};
         if (decode_value(bad[i].syntax, bad[i].data, bad[i].length, &untouched) != -EBADMSG)
@@ -237,7 +230,7 @@ static void test_values_that_cannot_be(void **state)
     }
 }
 
-static void test_values_at_the_edge(void **state)
+static void test_values_at_the_edge(void **)
 {
     static const struct {
         uint32_t syntax;
@@ -257,7 +250,6 @@ static void test_values_at_the_edge(void **state)
         {0x00010005, "\0\0\0\0", 4, "", 0},       /* the same, with two NULs */
         {0x00010005, "a\0\0\0b\0", 6, "a\0b", 4}, /* the last without its NULs */
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(good); i++) {
         _cleanup_(property_table_fini) struct property_table t = {0};
         assert_int_equal(decode_value(good[i].syntax, good[i].data, good[i].length, &t), 0);
@@ -268,9 +260,8 @@ static void test_values_at_the_edge(void **state)
     }
 }
 
-static void test_longest_list(void **state)
+static void test_longest_list(void **)
 {
-    (void)state;
     _cleanup_(property_table_fini) struct property_table t = {0}, back = {0};
     _cleanup_(buffer_fini) struct buffer list = {0};
     for (uint32_t i = 0; i < PROPERTY_LIST_MAX; i++) {
@@ -283,7 +274,7 @@ static void test_longest_list(void **state)
     assert_same_table(&t, &back);
 }
 
-static void test_lists_that_cannot_be(void **state)
+static void test_lists_that_cannot_be(void **)
 {
     static const struct {
         uint32_t words[4];
@@ -296,7 +287,6 @@ static void test_lists_that_cannot_be(void **state)
     };
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct property_table untouched = {.count = 77};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         for (size_t k = 0; k < 4; k++)
             buffer_append_u32(&b, cases[i].words[k]);
@@ -316,23 +306,21 @@ static void test_lists_that_cannot_be(void **state)
     assert_int_equal(twice.items[0].number, 2);
 }
 
-static void test_equal_properties_have_the_same_format_and_size(void **state)
+static void test_equal_properties_have_the_same_format_and_size(void **)
 {
     const struct property dword = {.format = PROPERTY_DWORD, .number = 1},
                           word = {.format = PROPERTY_WORD, .number = 1};
     const struct property one = {.format = PROPERTY_BINARY, .data = "ab", .size = 1},
                           two = {.format = PROPERTY_BINARY, .data = "ab", .size = 2};
-    (void)state;
     assert_false(property_equal(&dword, &word));
     assert_false(property_equal(&one, &two));
 }
 
-static void test_texts_of_different_lengths_in_a_list(void **state)
+static void test_texts_of_different_lengths_in_a_list(void **)
 {
     static const char wire[] = "a\0\0\0b\0c\0d\0\0\0e\0\0\0\0";
     struct property texts = {.format = PROPERTY_MULTI_SZ, .data = "a\0bcd\0e\0more", .size = 8};
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     assert_int_equal(property_value_encode(&texts, &b), 0);
     assert_int_equal(b.size, sizeof(wire));
     assert_memory_equal(b.data, wire, sizeof(wire));
@@ -341,11 +329,10 @@ static void test_texts_of_different_lengths_in_a_list(void **state)
     assert_int_equal(b.size, sizeof(wire) + 2);
 }
 
-static void test_a_refused_name_or_text_appends_nothing(void **state)
+static void test_a_refused_name_or_text_appends_nothing(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     assert_int_equal(property_set_dword(&t, "good", 1) | property_set_dword(&t, "\xFF", 1), 0);
     assert_int_equal(buffer_append_u32(&b, 7), 0);
     assert_int_equal(property_set_text(&t, "good", "\xFF"), 0);
@@ -361,11 +348,10 @@ static void test_a_refused_name_or_text_appends_nothing(void **state)
     assert_int_equal(property_list_decode(b.data, b.size, &t), -EBADMSG);
 }
 
-static void test_texts_end_with_their_value(void **state)
+static void test_texts_end_with_their_value(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer b = {0};
-    (void)state;
     assert_int_equal(property_list_encode_one("n", PROPERTY_MULTI_SZ, "a\0\0\0b\0", 6, &b), 0);
     b.data[b.size - 10] = 'c'; /* the padding after the value */
     assert_int_equal(property_list_decode(b.data, b.size, &t), 0);

@@ -77,9 +77,8 @@ static int decode_exactly(const uint8_t *data, size_t size, struct change *ret)
     return r;
 }
 
-static void test_a_state_has_a_detail(void **state)
+static void test_a_state_has_a_detail(void **)
 {
-    (void)state;
     char text[200];
     memset(text, 'x', sizeof(text));
     for (size_t size = 0; size <= sizeof(text); size++) {
@@ -94,7 +93,7 @@ static void test_a_state_has_a_detail(void **state)
     }
 }
 
-static void test_every_kind_of_value_comes_back(void **state)
+static void test_every_kind_of_value_comes_back(void **)
 {
     static const struct change_value values[] = {
         {.kind = VALUE_NONE},
@@ -107,7 +106,6 @@ static void test_every_kind_of_value_comes_back(void **state)
         {.kind = VALUE_REGISTRY, .number = 4, .data = "\x01\0\0\0", .size = 4},
         {.kind = VALUE_BYTES, .data = "\0\1\2\3\4", .size = 5},
     };
-    (void)state;
     for (size_t a = 0; a < ARRAY_SIZE(values); a++) {
         for (size_t b = 0; b < ARRAY_SIZE(values); b++) {
             _cleanup_(buffer_fini) struct buffer out = {0};
@@ -126,11 +124,10 @@ static void test_every_kind_of_value_comes_back(void **state)
 }
 
 /* Libraries of d2f6a1e know the kinds up to quorum.state, and stop at others. */
-static void test_a_newer_kind_looks_known_to_old_libraries(void **state)
+static void test_a_newer_kind_looks_known_to_old_libraries(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct change c = sample, back;
-    (void)state;
     c.kind = CHANGE_RESOURCE_ROLE;
     assert_int_equal(change_encode(&c, &b), 0);
     assert_int_equal(b.data[7], CHANGE_RESOURCE_TYPE_SPECIFIC);
@@ -141,23 +138,21 @@ static void test_a_newer_kind_looks_known_to_old_libraries(void **state)
     assert_int_equal(change_peek_kind(b.data), CHANGE_RESOURCE_TYPE_SPECIFIC);
 }
 
-static void test_an_empty_change(void **state)
+static void test_an_empty_change(void **)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     const struct change c = {.kind = CHANGE_QUORUM_STATE};
     struct change back;
-    (void)state;
     assert_int_equal(change_encode(&c, &out), 0);
     assert_int_equal(out.size, CHANGE_HEAD_SIZE + CHANGE_ALIGNMENT);
     assert_int_equal(change_decode(out.data, out.size, &back), 0);
     assert_same(&c, &back);
 }
 
-static void test_peek_and_put(void **state)
+static void test_peek_and_put(void **)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     struct change back, wanted = sample;
-    (void)state;
     assert_int_equal(change_encode(&sample, &out), 0);
     assert_true(change_peek_revision(out.data) == sample.revision);
     assert_int_equal(change_peek_kind(out.data), CHANGE_RESOURCE_STATE);
@@ -173,12 +168,11 @@ static void test_peek_and_put(void **state)
     assert_true(back.last);
 }
 
-static void test_too_large(void **state)
+static void test_too_large(void **)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     _cleanup_free_ char *bytes = calloc(1, CHANGE_MAX_SIZE + 1);
     struct change c = sample;
-    (void)state;
     assert_non_null(bytes);
     c.new_value = (struct change_value){VALUE_BYTES, 0, bytes, CHANGE_MAX_SIZE};
     assert_int_equal(change_encode(&c, &out), -EMSGSIZE);
@@ -191,9 +185,8 @@ static void test_too_large(void **state)
     assert_int_equal(change_encode(&c, &out), -EMSGSIZE);
 }
 
-static void test_largest(void **state)
+static void test_largest(void **)
 {
-    (void)state;
     _cleanup_free_ char *bytes = calloc(1, CHANGE_MAX_SIZE);
     _cleanup_(buffer_fini) struct buffer out = {0};
     struct change c = sample, back;
@@ -215,9 +208,8 @@ static void test_largest(void **state)
 }
 
 /* Behind a record's contents is less than one unit. */
-static void test_too_much_padding(void **state)
+static void test_too_much_padding(void **)
 {
-    (void)state;
     static const char bytes[CHANGE_ALIGNMENT];
     for (size_t size = 0; size < CHANGE_ALIGNMENT; size++) {
         _cleanup_(buffer_fini) struct buffer out = {0};
@@ -240,11 +232,10 @@ static void make_rich(struct buffer *out)
     assert_int_equal(change_encode(&c, out), 0);
 }
 
-static void test_cut_short_at_every_length(void **state)
+static void test_cut_short_at_every_length(void **)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     struct change untouched = {.revision = 77};
-    (void)state;
     make_rich(&out);
     for (size_t size = 0; size < out.size; size++)
         assert_int_equal(decode_exactly(out.data, size, &untouched), -EBADMSG);
@@ -258,11 +249,10 @@ static void test_cut_short_at_every_length(void **state)
 }
 
 /* No byte, whatever it becomes, makes the decoder read outside; some it must refuse. */
-static void test_every_byte_damaged(void **state)
+static void test_every_byte_damaged(void **)
 {
     _cleanup_(buffer_fini) struct buffer out = {0};
     int refused = 0;
-    (void)state;
     make_rich(&out);
     for (size_t at = 0; at < out.size; at++) {
         const uint8_t was = out.data[at];
@@ -278,7 +268,7 @@ static void test_every_byte_damaged(void **state)
     assert_int_equal(decode_exactly(out.data, out.size, NULL), 0);
 }
 
-static void test_wrong_numbers_are_refused(void **state)
+static void test_wrong_numbers_are_refused(void **)
 {
     /* offset in the head, and a byte that must not stand there */
     static const uint8_t wrong[][2] = {
@@ -293,7 +283,6 @@ static void test_wrong_numbers_are_refused(void **state)
         {63, 0xFF},             /* a text's length near 4 GiB */
         {60, 1},                /* no NUL where the text ends */
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
         _cleanup_(buffer_fini) struct buffer out = {0};
         make_rich(&out);
@@ -311,7 +300,7 @@ static void test_wrong_numbers_are_refused(void **state)
     }
 }
 
-static void test_texts_and_details_that_cannot_be(void **state)
+static void test_texts_and_details_that_cannot_be(void **)
 {
     enum { OLD_KIND = 41, DETAILED_KIND = 43, OLD_SIZE = 52 };
     static const struct {
@@ -324,7 +313,6 @@ static void test_texts_and_details_that_cannot_be(void **state)
     };
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct change c = sample;
-    (void)state;
     c.detail = "why";
     c.detail_size = 3;
     assert_int_equal(change_encode(&c, &b), 0);

@@ -11,14 +11,13 @@ static const uint8_t list[] = {
     3, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0,   0, 0, 0, 0, 0,                /* second command */
 };
 
-static void test_commands_are_written_and_read(void **state)
+static void test_commands_are_written_and_read(void **)
 {
     const struct registry_command commands[] = {{REGISTRY_SET_VALUE, 3, "a", "\7\10\11", 3},
                                                 {REGISTRY_DELETE_KEY, 0, "", "", 0}};
     const struct registry_command malformed = {REGISTRY_DELETE_KEY, 0, "\xFF", "", 0};
     _cleanup_(buffer_fini) struct buffer b = {0};
     _cleanup_(registry_batch_fini) struct registry_batch batch = {0};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         assert_int_equal(registry_batch_append(&b, &malformed), -EILSEQ);
         assert_int_equal(registry_batch_append(&b, &commands[i]), 0);
@@ -37,9 +36,8 @@ static void test_commands_are_written_and_read(void **state)
     }
 }
 
-static void test_a_list_ends_only_after_a_command(void **state)
+static void test_a_list_ends_only_after_a_command(void **)
 {
-    (void)state;
     for (size_t size = 0; size < sizeof(list); size++) {
         _cleanup_(registry_batch_fini) struct registry_batch batch = {0};
         const bool has_one = size == 27 || size == 28; /* the last padding may be missing */
@@ -49,7 +47,7 @@ static void test_a_list_ends_only_after_a_command(void **state)
     }
 }
 
-static void test_damaged_lists_are_refused(void **state)
+static void test_damaged_lists_are_refused(void **)
 {
     static const struct {
         size_t at;
@@ -64,7 +62,6 @@ static void test_damaged_lists_are_refused(void **state)
     static const uint8_t odd_name[] = {1, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0,
                                        3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
     struct registry_batch batch = {0};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(damages); i++) {
         uint8_t copy[sizeof(list)];
         memcpy(copy, list, sizeof(list));

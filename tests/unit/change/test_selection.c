@@ -29,7 +29,7 @@ static const char *selected_by(const char *const *objects, const char *const *gr
     return letters;
 }
 
-static void each_list_that_is_given_must_hold(_unused_ void **state)
+static void each_list_that_is_given_must_hold(void **)
 {
     assert_string_equal(selected_by(NULL, NULL, NULL), "rgtn");
     assert_string_equal(selected_by(LIST("node", "resource/WEB-1"), NULL, NULL), "rn");
@@ -51,7 +51,7 @@ static bool pattern_selects(const char *pattern, const char *name)
     return selection_matches_group(s, NULL, name);
 }
 
-static void only_the_star_is_special(_unused_ void **state)
+static void only_the_star_is_special(void **)
 {
     assert_true(pattern_selects("disk[1]*", "Disk[1]"));
     assert_false(pattern_selects("disk[1]*", "disk1"));
@@ -68,7 +68,7 @@ static void draw_text(struct test_random *random, const char *letters, char ret[
         ret[left - 1] = letters[random_below(random, (uint32_t)strlen(letters))];
 }
 
-static void patterns_agree_with_the_shell(_unused_ void **state)
+static void patterns_agree_with_the_shell(void **)
 {
     const uint64_t seed = test_seed(1);
     struct test_random random = random_of(seed);
@@ -81,7 +81,7 @@ static void patterns_agree_with_the_shell(_unused_ void **state)
     }
 }
 
-static void exact_names_can_be_looked_up(_unused_ void **state)
+static void exact_names_can_be_looked_up(void **)
 {
     _cleanup_(selection_destroyp) struct selection *s = NULL;
     assert_int_equal(
@@ -92,7 +92,7 @@ static void exact_names_can_be_looked_up(_unused_ void **state)
     assert_false(selection_admits_type(s, OBJECT_NODE));
 }
 
-static void bad_selections_are_refused(_unused_ void **state)
+static void bad_selections_are_refused(void **)
 {
     struct selection *s = NULL;
     _cleanup_free_ char *text = calloc(1, SELECTION_MAX_SIZE + 1);
@@ -107,7 +107,7 @@ static void bad_selections_are_refused(_unused_ void **state)
     assert_null(s);
 }
 
-static void each_allocation_may_fail(_unused_ void **state)
+static void each_allocation_may_fail(void **)
 {
     for (unsigned n = 1, has_failed = true; has_failed; n++) {
         _cleanup_(selection_destroyp) struct selection *s = NULL;

@@ -43,7 +43,7 @@ static const char *alert_of(struct alert *a, const char *event)
 #define ROLE(from, to) INSTANCE("resource.role", from, to) ",'owner':'node1'}"
 #define NODE(from, to) "{'kind':'node.state','name':'node1','old':'" from "','new':'" to "'}"
 
-static void each_operation_has_one_alert(void **state)
+static void each_operation_has_one_alert(void **)
 {
     static const char *const cases[][2] = {
         {STATE("Offline", "OnlinePending", ""), ""},
@@ -94,7 +94,6 @@ static void each_operation_has_one_alert(void **state)
         {ROLE("Promoted", "Unpromoted"), ""},
     };
     struct alert a = {0};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const char *alert = alert_of(&a, cases[i][0]);
         if (strcmp(alert, cases[i][1]) != 0)
@@ -103,7 +102,7 @@ static void each_operation_has_one_alert(void **state)
     alert_fini(&a);
 }
 
-static void failures_have_their_exit_code_and_node(void **state)
+static void failures_have_their_exit_code_and_node(void **)
 {
     static const char *const cases[][2] = {
         {"monitor on node2 failed: not running (exit code 7)", "db monitor node2 7 4"},
@@ -150,7 +149,6 @@ static void failures_have_their_exit_code_and_node(void **state)
     };
     struct alert a = {0};
     char event[512];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         snprintf(event, sizeof(event), STATE("OnlinePending", "Failed", ",'detail':'%s'"),
                  cases[i][0]);
@@ -160,10 +158,9 @@ static void failures_have_their_exit_code_and_node(void **state)
     alert_fini(&a);
 }
 
-static void times_are_local(void **state)
+static void times_are_local(void **)
 {
     struct alert a = {0};
-    (void)state;
     setenv("TZ", "Europe/Berlin", 1);
     tzset();
     unsetenv("CRM_alert_timestamp_epoch");

@@ -49,9 +49,8 @@ static void assert_taken_text(char *text, const char *expected)
     free(text);
 }
 
-static void test_totals_count_no_second_twice(void **state)
+static void test_totals_count_no_second_twice(void **)
 {
-    (void)state;
     json_t *all =
         parse_quoted("[{'group_id':'1','group':'old','downtime_ms':5000},"
                      "{'group_id':'1','group':'db','downtime_ms':30000,'max_downtime_ms':55000},"
@@ -66,9 +65,8 @@ static void test_totals_count_no_second_twice(void **state)
     json_decref(all);
 }
 
-static void test_only_a_group_that_is_down_is_said_to_be(void **state)
+static void test_only_a_group_that_is_down_is_said_to_be(void **)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"{'group_id':'1','ended':null,'duration_ms':23000,'downtime_ms':0}",
          "23 s so far, without downtime"},
@@ -102,7 +100,7 @@ static void test_only_a_group_that_is_down_is_said_to_be(void **state)
     json_decref(health);
 }
 
-static void test_durations_for_people(void **state)
+static void test_durations_for_people(void **)
 {
     static const struct {
         int64_t ms;
@@ -116,7 +114,6 @@ static void test_durations_for_people(void **state)
                  {119500, "2 min 0 s"},
                  {3599999, "1 h 0 min"},
                  {180000000, "2 d 2 h"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char *text = duration_text(cases[i].ms);
         assert_string_equal(text, cases[i].text);
@@ -136,9 +133,8 @@ static json_t *rows_with_gaps(const json_t *incidents)
     return rows;
 }
 
-static void test_rows_of_one_cause_stand_together(void **state)
+static void test_rows_of_one_cause_stand_together(void **)
 {
-    (void)state;
     assert_rows(
         rows_with_gaps,
         "[{'group': 'a', 'cause_id': 9, 'began': '2020-07-01T10:00:00.900Z', 'outcome': 'moved',"
@@ -179,9 +175,8 @@ static json_t *timeline_rows(const json_t *row)
 #define RESTARTED(group) HIT(group, 1, "restarted", "'downtime_ms': 20000") ","
 #define FOUR_RESTARTED RESTARTED("a") RESTARTED("b") RESTARTED("c") RESTARTED("d")
 
-static void test_many_incidents_that_are_alike_share_a_row(void **state)
+static void test_many_incidents_that_are_alike_share_a_row(void **)
 {
-    (void)state;
     assert_rows(folded_rows,
                 "[" FOUR_RESTARTED HIT("e", 2, "restarted", "'downtime_ms': 20000") "]",
                 "a|2020-07-01 12:00:00|restarted|20 s|lost\n"
@@ -197,9 +192,8 @@ static void test_many_incidents_that_are_alike_share_a_row(void **state)
                 "e|2020-07-01 12:00:00|ONGOING|99 s|lost");
 }
 
-static void test_an_estimated_downtime_is_marked(void **state)
+static void test_an_estimated_downtime_is_marked(void **)
 {
-    (void)state;
     json_auto_t *row = parse_quoted("{'downtime_ms': 41000, 'estimated': true}");
     const struct incident_info incident = incident_info_read(row);
     char *text = incident_length(&incident, false);
@@ -207,9 +201,8 @@ static void test_an_estimated_downtime_is_marked(void **state)
     free(text);
 }
 
-static void test_bounds_are_shown_if_they_differ_much(void **state)
+static void test_bounds_are_shown_if_they_differ_much(void **)
 {
-    (void)state;
     assert_rows(
         rows_without_gaps,
         "[{'group': 'a', 'began': '2020-07-01T10:00:00Z', 'outcome': 'superseded',"
@@ -226,9 +219,8 @@ static void test_bounds_are_shown_if_they_differ_much(void **state)
         "c|2020-07-01 12:00:03|recovered|0 s to 9.0 s?|unknown");
 }
 
-static void test_timeline_says_what_each_wait_was_for(void **state)
+static void test_timeline_says_what_each_wait_was_for(void **)
 {
-    (void)state;
     assert_rows(timeline_rows,
                 "{'began': '2020-07-01T10:00:00.5Z', 'count': 1, 'duration_ms': 20000, 'steps': ["
                 " {'offset_ms': 0, 'duration_ms': 4000, 'text': 'noticed', 'estimated': true},"
@@ -250,9 +242,8 @@ static void test_timeline_says_what_each_wait_was_for(void **state)
                 "12:00:10.599|1 ms|a started");
 }
 
-static void test_timeline_of_a_move_names_the_nodes(void **state)
+static void test_timeline_of_a_move_names_the_nodes(void **)
 {
-    (void)state;
     assert_rows(timeline_rows,
                 "{'began': '2020-07-01T10:00:00Z', 'from': 'n1', 'steps': ["
                 " {'kind': 'stop', 'node': 'n1', 'text': 'a stopped'},"

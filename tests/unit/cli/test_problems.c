@@ -120,7 +120,7 @@ static void expect_problems(const char *sketch, const char *expected)
     assert_string_equal(got, expected);
 }
 
-static void test_a_failover_keeps_its_key(_unused_ void **state)
+static void test_a_failover_keeps_its_key(void **)
 {
     expect_problems(LOST "'resources':[{'group':'db','owner':'n2'}],'groups':[" PENDING("db") "]",
                     "node:n2 critical/critical! db");
@@ -141,7 +141,7 @@ static void test_a_failover_keeps_its_key(_unused_ void **state)
                     "node:n2 critical/critical! db");
 }
 
-static void test_a_cause_of_a_later_release_is_not_unknown(_unused_ void **state)
+static void test_a_cause_of_a_later_release_is_not_unknown(void **)
 {
     expect_problems(CAUSE("a", "disk", "'cause':'meteor'") "'groups':[" STUCK("a", "") "]",
                     "group:disk critical/critical! a");
@@ -149,7 +149,7 @@ static void test_a_cause_of_a_later_release_is_not_unknown(_unused_ void **state
                     "group:a critical/critical! a");
 }
 
-static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
+static void test_a_second_fault_is_a_second_problem(void **)
 {
     expect_problems(LOST FAILED("db")
                         CAUSE("db", "db", "'cause':'node-lost'") "'groups':[" PENDING("db") "]",
@@ -165,7 +165,7 @@ static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
     "'remedy':1,'nodes':[{'state':'Up'},{'name':'n2','state':'Down'}],'outages':[{'node':'n2'"     \
     "," outage "}]"
 
-static void test_a_lost_node_has_the_state_of_its_fencing(_unused_ void **state)
+static void test_a_lost_node_has_the_state_of_its_fencing(void **)
 {
     expect_problems(UNFENCED("'fencing':'failed'"),
                     "node:n2 critical/critical! fencing failed -> Repair the fencing device and "
@@ -178,14 +178,14 @@ static void test_a_lost_node_has_the_state_of_its_fencing(_unused_ void **state)
     expect_field(UNFENCED("'fencing':'none','cause':'fenced'"), "cause", "n2 was fenced");
 }
 
-static void test_a_stopped_device_is_named(_unused_ void **state)
+static void test_a_stopped_device_is_named(void **)
 {
     expect_field("'properties':{},'groups':[{'name':'ipmi','health':'down'}],"
                  "'resources':[{'group':'ipmi','type':'stonith:x'}]",
                  "summary", "ipmi is not online: nothing is starting it");
 }
 
-static void test_maintenance_ends_no_outage(_unused_ void **state)
+static void test_maintenance_ends_no_outage(void **)
 {
     expect_problems(
         CAUSE("a", "a",
@@ -203,7 +203,7 @@ static void assert_advice_lacks(const char *sketch, const char *command)
 
 #define NO_QUORUM "'stale':true,'journals':{},"
 
-static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **state)
+static void test_advice_omits_what_would_fence_or_be_refused(void **)
 {
 #define CLEANUP "'groups':[" STUCK("db", "{'kind':'failures','remedy':'cleanup db'}") "]"
     expect_field(NODES("Up", "Up") "'maintenance':true", "advice",
@@ -221,7 +221,7 @@ static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **sta
     assert_advice_lacks(NO_QUORUM CLEANUP, "cleanup db");
 }
 
-static void test_advice_covers_each_replica(_unused_ void **state)
+static void test_advice_covers_each_replica(void **)
 {
 #define CURED_BY(remedy) "{'kind':'failures','remedy':'" remedy "'}"
     expect_field("'groups':[" STUCK("db", CURED_BY("a1") "," CURED_BY("a2") "," CURED_BY(
@@ -229,7 +229,7 @@ static void test_advice_covers_each_replica(_unused_ void **state)
                  "advice", "Repair the cause of the failure before the cleanup.\na1\na2\nb1\nb2");
 }
 
-static void test_a_node_that_would_be_lost_too_is_no_problem(_unused_ void **state)
+static void test_a_node_that_would_be_lost_too_is_no_problem(void **)
 {
     expect_problems(NODES("Up", "Up") AT_RISK(REASON("lost-too", "n2")),
                     "group:db warning/warning (risk) db");
@@ -238,7 +238,7 @@ static void test_a_node_that_would_be_lost_too_is_no_problem(_unused_ void **sta
                     "node:n3 warning/warning (risk) db");
 }
 
-static void test_a_lone_node_without_pacemaker_is_a_warning(_unused_ void **state)
+static void test_a_lone_node_without_pacemaker_is_a_warning(void **)
 {
 #define LONE "'nodes':[{'name':'n1','state':'Down'}],'outages':[{'node':'n1'}]"
     expect_problems(LONE ",'groups':[{'name':'a','health':'whole'}],"
@@ -250,7 +250,7 @@ static void test_a_lone_node_without_pacemaker_is_a_warning(_unused_ void **stat
 #define BY_HAND CAUSE("a", "a", "'cause':'resource-failed','planned':true")
 #define UNMANAGED "'groups':[{'name':'a','health':'whole','down':'x','stopped_by_design':true}]"
 
-static void test_a_stop_by_hand_is_a_warning(_unused_ void **state)
+static void test_a_stop_by_hand_is_a_warning(void **)
 {
     expect_problems(BY_HAND "'groups':[{'name':'a','health':'down'}]",
                     "group:a warning/critical a");
@@ -262,7 +262,7 @@ static void test_a_stop_by_hand_is_a_warning(_unused_ void **state)
                     "group:a critical/critical! a");
 }
 
-static void test_dependents_belong_to_their_root(_unused_ void **state)
+static void test_dependents_belong_to_their_root(void **)
 {
     expect_problems("'incidents':[{'group':'db','cause':'rebalance','cause_id':1}],"
                     "'causes':{'a':{'id':1,'cause':'dependency'}},'groups':[" PENDING("a") "]",
@@ -274,7 +274,7 @@ static void test_dependents_belong_to_their_root(_unused_ void **state)
                     "group:disk critical/critical! a");
 }
 
-static void test_a_paused_node_has_only_its_own_risks(_unused_ void **state)
+static void test_a_paused_node_has_only_its_own_risks(void **)
 {
     expect_problems(NODES("Up", "Paused")
                         AT_RISK(REASON("constraint", "n2") "," REASON("standby", "n3")),
@@ -289,7 +289,7 @@ static void test_a_paused_node_has_only_its_own_risks(_unused_ void **state)
 
 #define RESUME "{'kind':'standby','node':'n3','remedy':'resume'}"
 
-static void test_ticket_is_lost_during_its_standby(_unused_ void **state)
+static void test_ticket_is_lost_during_its_standby(void **)
 {
 #define PLANNED CAUSE("a", "a", "'cause':'attribute','planned':true")
     expect_problems(PLANNED "'groups':[" STUCK("a", "{'kind':'ticket','remedy':'activate'}") "]",
@@ -298,7 +298,7 @@ static void test_ticket_is_lost_during_its_standby(_unused_ void **state)
                     "group:a critical/critical! a");
 }
 
-static void test_only_the_root_gives_advice(_unused_ void **state)
+static void test_only_the_root_gives_advice(void **)
 {
     expect_problems("'groups':[" STUCK("a", RESUME ",{'kind':'ticket','remedy':'grant'}") "]",
                     "cluster:ticket critical/critical! a -> grant");
@@ -309,7 +309,7 @@ static void test_only_the_root_gives_advice(_unused_ void **state)
 
 #define BY_DESIGN "'groups':[{'name':'a','health':'offline','stopped_by_design':true}]"
 
-static void test_the_dependents_of_an_offline_group_are_named(_unused_ void **state)
+static void test_the_dependents_of_an_offline_group_are_named(void **)
 {
     expect_problems(CAUSE("a", "disk", "'cause':'resource-failed'") BY_DESIGN,
                     "cluster:stopped info/info a");
@@ -319,7 +319,7 @@ static void test_the_dependents_of_an_offline_group_are_named(_unused_ void **st
     expect_problems(BY_DESIGN, "");
 }
 
-static void test_planned_work_is_not_urgent(_unused_ void **state)
+static void test_planned_work_is_not_urgent(void **)
 {
     expect_problems("'groups':[" PENDING("a") "," PENDING("b") "]",
                     "cluster:pending info/critical a b");
@@ -340,7 +340,7 @@ static void test_planned_work_is_not_urgent(_unused_ void **state)
         "group:a info/info a");
 }
 
-static void test_the_quorum_device_has_its_risks(_unused_ void **state)
+static void test_the_quorum_device_has_its_risks(void **)
 {
     expect_problems("'warnings':[{'kind':'quorum-device'},{'kind':'fencing','hint':true}]," AT_RISK(
                         REASON("quorum", "")),
@@ -351,7 +351,7 @@ static void test_the_quorum_device_has_its_risks(_unused_ void **state)
     "'stale':true,'journals':{'lacks_only_leader':true,'timing':{'membership_ms':" ms              \
     "}},'gaps':[{'began':'2026-01-01T00:00:00.000Z'}]"
 
-static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
+static void test_a_stale_list_begins_with_the_reason(void **)
 {
     expect_problems(LOST "'stale':true,'journals':{'corosync_wait':{}}",
                     "cluster:corosync info/critical; node:n2 warning/warning!");
@@ -363,7 +363,7 @@ static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
     expect_problems("'stale':true", "cluster:service critical/critical!");
 }
 
-static void test_a_forecast_is_no_cause(_unused_ void **state)
+static void test_a_forecast_is_no_cause(void **)
 {
     const char *sketch = LOST AT_RISK(
         REASON("down", "n2") ",{'kind':'quorum','text':'no votes'},"
@@ -386,7 +386,7 @@ static void test_a_forecast_is_no_cause(_unused_ void **state)
     "'resources':[{'group':'a','state':'Online'},{'id':'r','name':'" name "','group':'a',"         \
     "'state':'Online','detail':'gone'}]"
 
-static void test_a_seen_crash_is_a_failure(_unused_ void **state)
+static void test_a_seen_crash_is_a_failure(void **)
 {
     expect_field(CRASH("r", DEGRADED, "true"), "summary", "a is DOWN: r has failed");
     expect_problems(CRASH("r", DEGRADED, "false"), "group:a warning/warning");
@@ -394,7 +394,7 @@ static void test_a_seen_crash_is_a_failure(_unused_ void **state)
     expect_problems(CRASH("r@n1", DEGRADED, "true"), "group:a warning/warning! a");
 }
 
-static void test_a_node_that_was_shut_down_is_not_called_lost(_unused_ void **state)
+static void test_a_node_that_was_shut_down_is_not_called_lost(void **)
 {
     expect_field(NODES("Down", "Up") "'outages':[{'node':'n2','cause':'standby'}]", "summary",
                  "n2 has not returned from its shutdown");
@@ -403,7 +403,7 @@ static void test_a_node_that_was_shut_down_is_not_called_lost(_unused_ void **st
 #define BESIDE_FAILURE(incident) FAILED("db") CAUSE("db", "db", incident) "'groups':["
 #define SWITCH "'cause':'request','planned':true,'last_failure':''"
 
-static void test_an_older_failure_is_no_cause(_unused_ void **state)
+static void test_an_older_failure_is_no_cause(void **)
 {
     expect_field(LOST BESIDE_FAILURE("'cause':'node-lost','last_failure':''") PENDING("db") "]",
                  "summary", "db is DOWN: n2 was lost");
@@ -421,7 +421,7 @@ static void test_an_older_failure_is_no_cause(_unused_ void **state)
     "2','group':'db','state':'" state "'}],"                                                       \
     "'groups':[{'name':'db','health':'degraded'}]"
 
-static void test_a_later_failure_that_is_over_is_no_cause(_unused_ void **state)
+static void test_a_later_failure_that_is_over_is_no_cause(void **)
 {
     expect_field(LATER_FAILURE("Failed"), "cause", "r 2: gone");
     expect_field(LATER_FAILURE("Online"), "cause", "r: start failed");
@@ -431,7 +431,7 @@ static void test_a_later_failure_that_is_over_is_no_cause(_unused_ void **state)
     "'resources':[{'name':'ipmi','group':'ipmi','type':'stonith:x','state':'Failed',"              \
     "'owner':'n2'}],'groups':[{'name':'ipmi','state':'Failed','health':'down'}]"
 
-static void test_a_failed_fence_device_gets_its_cleanup(_unused_ void **state)
+static void test_a_failed_fence_device_gets_its_cleanup(void **)
 {
     expect_field(NODES("Up", "Up") FAILED_DEVICE, "key", "group:ipmi");
     expect_field(NODES("Up", "Up") FAILED_DEVICE, "advice",
@@ -450,7 +450,7 @@ static void test_a_failed_fence_device_gets_its_cleanup(_unused_ void **state)
     "barred','remedy':" remedy "}],"
 #define WHOLE_DB "'groups':[{'name':'db','health':'whole'}]"
 
-static void test_a_barred_node_is_told_once(_unused_ void **state)
+static void test_a_barred_node_is_told_once(void **)
 {
     expect_problems(BARRED("'clean'") WHOLE_DB, "group:db warning/warning (risk) -> Repair the "
                                                 "cause of the failure before the cleanup.\nclean");
@@ -469,7 +469,7 @@ static void test_a_barred_node_is_told_once(_unused_ void **state)
     "'resources':[{'name':'" member "','group':'a','state':'Failed'}],"                            \
     "'groups':[" STUCK("a", reason "," REASON("down", "n2")) "]"
 
-static void test_a_missing_node_comes_first(_unused_ void **state)
+static void test_a_missing_node_comes_first(void **)
 {
     expect_problems(WITHOUT_N2("r", RESUME),
                     "group:a critical/critical! a -> Start n2 and its cluster services.\nresume; "
@@ -487,7 +487,7 @@ static void test_a_missing_node_comes_first(_unused_ void **state)
     "'warnings':[{'kind':'failures','group':'a','node':'n1','text':'r has failed, but'}]"
 
 /* The forecast brings the condition later. If that were urgent too, it would be a second alarm. */
-static void test_an_overlooked_failure_is_urgent_once(_unused_ void **state)
+static void test_an_overlooked_failure_is_urgent_once(void **)
 {
     expect_problems(OVERLOOKED("down"), "group:a critical/critical! a");
     expect_problems(OVERLOOKED("degraded"), "group:a warning/warning! a");
@@ -500,26 +500,26 @@ static void test_an_overlooked_failure_is_urgent_once(_unused_ void **state)
 
 #define UNKNOWN "'groups':[{'name':'a','state':'Online','health':'unknown'}]"
 
-static void test_unknown_is_not_well(_unused_ void **state)
+static void test_unknown_is_not_well(void **)
 {
     expect_problems("'health':[]," UNKNOWN, "cluster:health-unknown info/warning");
     expect_problems("'warnings':[{'kind':'new'}]", "cluster:new warning/warning");
 }
 
-static void test_the_heaviest_condition_is_the_cause(_unused_ void **state)
+static void test_the_heaviest_condition_is_the_cause(void **)
 {
     expect_field("'warnings':[" REASON("missing-file", "n2") "," REASON("sbd-device", "n2") "]",
                  "kind", "sbd-device");
 }
 
-static void test_a_bound_group_waits_for_its_node(_unused_ void **state)
+static void test_a_bound_group_waits_for_its_node(void **)
 {
     expect_problems(NODES("Paused", "Up") "'groups':[{'name':'a','health':'offline',"
                                           "'stopped_by_design':true,'waits_for_node':'n2'}]",
                     "node:n2 info/info a");
 }
 
-static void test_a_failed_replica_gets_its_advice_once(_unused_ void **state)
+static void test_a_failed_replica_gets_its_advice_once(void **)
 {
 #define CAUTION "{'kind':'promotion','caution':true,'text':'take care'}"
     const char *advised =
@@ -530,7 +530,7 @@ static void test_a_failed_replica_gets_its_advice_once(_unused_ void **state)
     expect_field("'groups':[" STUCK("db", CAUTION) "]", "advice", "take care");
 }
 
-static void test_fields_go_before_sentences(_unused_ void **state)
+static void test_fields_go_before_sentences(void **)
 {
     expect_field("'stale':true,'journals':{'away':'x; y; z','away_cause':'x; y','away_remedy':'z'}",
                  "advice", "z");

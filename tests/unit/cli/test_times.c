@@ -20,9 +20,8 @@ static void assert_time(const char *text, time_t now, const char *utc)
     assert_string_equal(found, utc);
 }
 
-static void test_words(void **state)
+static void test_words(void **)
 {
-    (void)state;
     assert_time("18:00", NOW, "2026-12-22 17:00:00"); /* yesterday, when the clock last showed it */
     assert_time("14:59", NOW, "2026-12-23 13:59:00");
     assert_time("today", NOW, "2026-12-22 23:00:00");
@@ -54,9 +53,8 @@ static void test_words(void **state)
     assert_time("2026-12-20 18:00+05", NOW, "2026-12-20 13:00:00");
 }
 
-static void test_daylight_saving(void **state)
+static void test_daylight_saving(void **)
 {
-    (void)state;
     const time_t after_autumn = 1792999800; /* Monday, 2026-10-26 07:30 UTC */
     assert_time("yesterday 02:30", after_autumn, "2026-10-25 00:30:00"); /* the first of two */
     assert_time("yesterday 03:30", after_autumn, "2026-10-25 02:30:00");
@@ -65,7 +63,7 @@ static void test_daylight_saving(void **state)
     assert_time("2026-03-29 01:59", NOW, "2026-03-29 00:59:00");
 }
 
-static void test_what_is_no_time(void **state)
+static void test_what_is_no_time(void **)
 {
     static const char *const texts[] = {"",
                                         "noon",
@@ -88,7 +86,6 @@ static void test_what_is_no_time(void **state)
                                         "today 18:00+05:30x",
                                         "today 18:00+"};
     time_t at;
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         if (parse_point_in_time(texts[i], NOW, &at))
             fail_msg("'%s' is taken", texts[i]);
@@ -105,9 +102,8 @@ static void assert_period(const char *since, const char *until, const char *firs
     assert_int_equal(period.until_ns, (expected + 1) * NS_PER_S - 1);
 }
 
-static void test_until_moves_only_if_the_period_would_be_empty(void **state)
+static void test_until_moves_only_if_the_period_would_be_empty(void **)
 {
-    (void)state;
     assert_period("2026-12-01", "2026-12-02", "2026-12-01 00:00", "2026-12-02 00:00");
     assert_period("17:00", "18:00", "2026-12-22 17:00", "2026-12-22 18:00");
     assert_period("08:00", "08:00", "2026-12-23 08:00", "2026-12-23 08:00");
@@ -119,10 +115,9 @@ static void test_until_moves_only_if_the_period_would_be_empty(void **state)
     assert_period("1d", "2d", "2026-12-22 15:00", "2026-12-21 15:00");
 }
 
-static void test_local_times(void **state)
+static void test_local_times(void **)
 {
     char *text = local_time_text(time(NULL));
-    (void)state;
     assert_int_equal(strlen(text), strlen("18:00:00"));
     free(text);
     for (int days = 364; days <= 366; days++) { /* one of them has today's number in the year */

@@ -41,7 +41,7 @@ static void assert_json(json_t *j, const char *expected)
 
 /* ---- numbers and times ---- */
 
-static void test_numbers(void **state)
+static void test_numbers(void **)
 {
     static const struct {
         const char *text;
@@ -55,7 +55,6 @@ static void test_numbers(void **state)
     static const char *const bad[] = {
         "", " ", "-1", "1f", "0x", "1x1", "1.5", "18446744073709551616", "0x10000000000000000"};
     uint64_t number;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
         if (parse_unsigned(bad[i], &number))
             fail_msg("'%s' is taken", bad[i]);
@@ -65,7 +64,7 @@ static void test_numbers(void **state)
     }
 }
 
-static void test_durations(void **state)
+static void test_durations(void **)
 {
     static const struct {
         const char *text;
@@ -87,7 +86,6 @@ static void test_durations(void **state)
     static const char *const bad[] = {"",     "s",    "1,", "1,500", "1.2.3", "5m 3", "3 5m",
                                       "5 mi", "5 ec", "-1", "5s,",   "1,2,3", "inf",  "nan"};
     DWORD ms;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(good); i++) {
         assert_text(read_duration(good[i].text, &ms), "(none)");
         assert_int_equal(ms, good[i].ms);
@@ -112,7 +110,7 @@ static void test_durations(void **state)
     assert_text(read_duration("4294967295ms", &ms), "'4294967295ms' is longer than 49 days");
 }
 
-static void test_units_of_properties(void **state)
+static void test_units_of_properties(void **)
 {
     static const struct {
         const char *names;
@@ -130,7 +128,6 @@ static void test_units_of_properties(void **state)
          7200, "7200 s (2 h)"},
         {"ShutdownTimeoutInMinutes WitnessRestartInterval", 120, "120 min (2 h)"},
         {"FailoverPeriod", 2, "2 h"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
         char *names = strdup(units[i].names), *rest = names;
         for (const char *name; (name = strsep(&rest, " "));) {
@@ -143,7 +140,7 @@ static void test_units_of_properties(void **state)
     }
 }
 
-static void test_times_of_properties_are_read(void **state)
+static void test_times_of_properties_are_read(void **)
 {
     static const char *const cases[][3] = {
         {"FailbackWindowStart", "0:00", "0"},
@@ -158,7 +155,6 @@ static void test_times_of_properties_are_read(void **state)
         {"AddEvictDelay", "2.0", "2"},
         {"AddEvictDelay", "soon", "a plain number is in s"},
         {"Priority", "5s", "which is a whole number"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         uint64_t number = 99;
         char *complaint = read_common_time(cases[i][0], cases[i][1], &number);
@@ -170,7 +166,7 @@ static void test_times_of_properties_are_read(void **state)
     }
 }
 
-static void test_times_of_properties_are_shown(void **state)
+static void test_times_of_properties_are_shown(void **)
 {
     static const struct {
         const char *name;
@@ -188,18 +184,16 @@ static void test_times_of_properties_are_shown(void **state)
                  {"RetryPeriodOnFailure", UINT32_MAX, "4294967295 (never)"},
                  {"FailbackWindowStart", UINT32_MAX, "4294967295 (any time)"},
                  {"FailbackWindowEnd", 22, "22 o'clock"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_text(common_number_text(cases[i].name, cases[i].number), cases[i].text);
 }
 
-static void test_short_times_get_a_note(void **state)
+static void test_short_times_get_a_note(void **)
 {
     static const char *const cases[][3] = {
         {"IsAlivePollInterval", "99", "100"},    {"LooksAlivePollInterval", "99", "100"},
         {"PendingTimeout", "999", "1000"},       {"RestartPeriod", "999", "1000"},
         {"RetryPeriodOnFailure", "999", "1000"}, {"RestartPeriod", "1", "0"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const char *name = cases[i][0], *low = cases[i][1];
         char *expected =
@@ -213,7 +207,7 @@ static void test_short_times_get_a_note(void **state)
 
 /* ---- words ---- */
 
-static void test_suggestions(void **state)
+static void test_suggestions(void **)
 {
     static const char *const known[] = {"list",   "show",  "create", "delete", "watch",
                                         "pause",  "pulse", "resume", "backup", "offline",
@@ -244,7 +238,6 @@ static void test_suggestions(void **state)
                                            {"oxxxine", ""},
                                            {"oxxxlinee", ""},
                                            {"oxxlinee", "offline"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct suggestion s = {.given = cases[i][0]};
         for (size_t k = 0; k < ARRAY_SIZE(known); k++)
@@ -264,7 +257,7 @@ static void test_suggestions(void **state)
     }
 }
 
-static void test_appearance_of_names(void **state)
+static void test_appearance_of_names(void **)
 {
     static const char *const cases[][2] = {
         {"", ""},
@@ -280,12 +273,11 @@ static void test_appearance_of_names(void **state)
          "aeopcyxijshd"},
         {"\u03bf\u03bd\u03b1\u03b9\u03ba\u03c1\u03c4\u03c5\u03c7", "ovaikptux"},
         {"\u0436\U0001f600", "\u0436\U0001f600"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_text(name_appearance(cases[i][0]), cases[i][1]);
 }
 
-static void test_names_of_states(void **state)
+static void test_names_of_states(void **)
 {
     static const char *const cases[][2] = {
         {"resource", "1=Initializing 2=Online 3=Offline 4=Failed 128=Pending 129=OnlinePending "
@@ -297,7 +289,6 @@ static void test_names_of_states(void **state)
         {"network", "0=Unavailable 1=Down 2=Partitioned 3=Up"},
         {"netinterface", "0=Unavailable 1=Failed 2=Unreachable 3=Up"},
         {"registry", ""}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char *all = strdup("");
         for (unsigned number = 0; number < 256; number++) {
@@ -314,9 +305,8 @@ static void test_names_of_states(void **state)
 #define ASSERT_FLAGS(object)                                                                       \
     ASSERT_FLAG(object##_DELETED), ASSERT_FLAG(object##_ADDED), ASSERT_FLAG(object##_PROPERTY)
 
-static void test_names_of_flags(void **state)
+static void test_names_of_flags(void **)
 {
-    (void)state;
     ASSERT_FLAGS(NODE), ASSERT_FLAG(NODE_STATE);
     ASSERT_FLAGS(GROUP), ASSERT_FLAG(GROUP_STATE);
     ASSERT_FLAGS(RESOURCE), ASSERT_FLAG(RESOURCE_STATE);
@@ -362,7 +352,7 @@ static char *parse_line(const char *line, unsigned accepted)
     return text;
 }
 
-static void test_options(void **state)
+static void test_options(void **)
 {
     static const struct {
         const char *line;
@@ -388,7 +378,6 @@ static void test_options(void **state)
          "clusport: '--xyzzy=1' is not understood; if it is a name, put '--' before it"},
         {"a --xyzzy=1", ACCEPT_DASH,
          "clusport: '--xyzzy=1' is not understood; if it is a name, put '--' before it"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_text(parse_line(cases[i].line, cases[i].accepted), cases[i].result);
 }
@@ -416,10 +405,9 @@ static void append_property(struct buffer *list, const WCHAR *name, DWORD format
 
 static const uint64_t all_ones = UINT64_MAX;
 
-static void test_property_lists(void **state)
+static void test_property_lists(void **)
 {
     _cleanup_(buffer_fini) struct buffer list = {0};
-    (void)state;
     append_property(&list, L"bytes", CLUSPROP_FORMAT_BINARY, "\x01\xff\x10", 3);
     append_property(&list, L"word", CLUSPROP_FORMAT_WORD, &all_ones, 2);
     append_property(&list, L"dword", CLUSPROP_FORMAT_DWORD, &all_ones, 4);
@@ -438,10 +426,9 @@ static void test_property_lists(void **state)
         "'sz':'ab','expand':'c','multi':['e','f']}");
 }
 
-static void test_a_cut_list_has_only_whole_values(void **state)
+static void test_a_cut_list_has_only_whole_values(void **)
 {
     _cleanup_(buffer_fini) struct buffer list = {0};
-    (void)state;
     append_property(&list, L"a", CLUSPROP_FORMAT_BINARY, "12345", 5);
     for (size_t size = 1; size <= list.size; size++) {
         void *cut = memcpy(malloc(size), list.data, size);
@@ -451,7 +438,7 @@ static void test_a_cut_list_has_only_whole_values(void **state)
     }
 }
 
-static void test_registry_values(void **state)
+static void test_registry_values(void **)
 {
     static const struct {
         DWORD type;
@@ -468,7 +455,6 @@ static void test_registry_values(void **state)
                  {REG_QWORD, &all_ones, 4, "'ffffffff'", "(none)"},
                  {REG_BINARY, "\0\1\2\3\4\5\6\xf7", 8, "'00010203040506f7'", "(none)"},
                  {REG_BINARY, "", 0, "''", "(none)"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         assert_json(registry_value_to_json(cases[i].type, cases[i].data, cases[i].size),
                     cases[i].value);
@@ -479,21 +465,20 @@ static void test_registry_values(void **state)
 
 /* ---- output ---- */
 
-static void test_colors(void **state)
+static void test_colors(void **)
 {
     static const char *const cases[][2] = {{"Online", "\033[32m"},         {"Up", "\033[32m"},
                                            {"Failed", "\033[31m"},         {"Down", "\033[31m"},
                                            {"Pending", "\033[33m"},        {"Paused", "\033[33m"},
                                            {"OfflinePending", "\033[33m"}, {"Offline", ""},
                                            {"PartialOnline", "\033[33m"},  {"Online?", ""}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         assert_string_equal(color_of_state(&(struct cli){.color = true}, cases[i][0]), cases[i][1]);
         assert_string_equal(color_of_state(&(struct cli){0}, cases[i][0]), "");
     }
 }
 
-static void test_objects_for_people(void **state)
+static void test_objects_for_people(void **)
 {
     json_t *object =
         json_pack("{s:b, s:b, s:n, s:[s,i,{s:s}], s:s, s:s, s:s, s:s, s:{s:i, s:s}, "
@@ -502,7 +487,6 @@ static void test_objects_for_people(void **state)
                   "detail", "\t2026-01-02 18:00:05 UTC", "other", "2026-01-02 18:00:05 UTC",
                   "common", "RestartDelay", 1, "ResourceSpecificStatus", "2026-01-02 18:00:05 UTC",
                   "properties", "RestartDelay", 1, "_digits", 2, "value_digits", "3");
-    (void)state;
     const struct capture c = capture_begin(STDOUT_FILENO);
     const int exit_code = print_object(&(struct cli){.color = true}, object);
     assert_text(
@@ -515,12 +499,11 @@ static void test_objects_for_people(void **state)
     assert_int_equal(exit_code, EXIT_DONE);
 }
 
-static void test_tables(void **state)
+static void test_tables(void **)
 {
     static const struct column columns[] = {
         {"NAME", "name"}, {"STATE", "state"}, {"NOTE", "note"}, {NULL, NULL}};
     struct cli cli = {.color = true};
-    (void)state;
     const struct capture c = capture_begin(STDOUT_FILENO);
     print_list(&cli, "rows",
                json_pack("[{s:s, s:s}, {s:s, s:s, s:s}, {s:s, s:s, s:s}]", "name", "データ",
@@ -532,10 +515,9 @@ static void test_tables(void **state)
                                 "Down    \033[31mDown\033[0m\n\na\\u001bb set\n");
 }
 
-static void test_messages(void **state)
+static void test_messages(void **)
 {
     const struct cli cli = {.command = &command_node};
-    (void)state;
     const struct capture c = capture_begin(STDERR_FILENO);
     for (int as_json = 1; as_json >= 0; as_json--) {
         complain_as_json(as_json);

@@ -21,15 +21,13 @@ static int reports;
 static FILE *command_lines;
 static size_t descriptors_before;
 
-static void on_ready(void *context)
+static void on_ready(void *)
 {
-    (void)context;
     ready_count++;
 }
 
-static void on_answer(void *context, uint64_t request, uint32_t code, const char *reason)
+static void on_answer(void *, uint64_t request, uint32_t code, const char *reason)
 {
-    (void)context;
     snprintf(answer_reason, sizeof(answer_reason), "%s", reason ? reason : "");
     answer_number = request;
     answer_code = code;
@@ -45,36 +43,32 @@ static void on_execute(void *fixture, uint64_t request, const struct model_comma
 }
 
 /* A test chooses the number of an adopted request by its id. */
-static uint64_t on_adopt(_unused_ void *fixture, const char *request_id)
+static uint64_t on_adopt(void *, const char *request_id)
 {
     return strtoull(request_id, NULL, 10);
 }
 
-void on_quorum(void *context, bool quorate)
+void on_quorum(void *, bool quorate)
 {
-    (void)context;
     is_quorate = quorate;
     quorum_count++;
 }
 
-static void on_available(void *context, bool available)
+static void on_available(void *, bool available)
 {
-    (void)context;
     is_available = available;
 }
 
-static void on_fenced(void *context, uint32_t node, bool is_fenced)
+static void on_fenced(void *, uint32_t node, bool is_fenced)
 {
-    (void)context;
     fenced.node = node;
     fenced.is_fenced = is_fenced;
     fenced.count++;
 }
 
-static bool has_reached(struct engine_fixture *f, const void *counter)
+static bool has_reached(struct engine_fixture *, const void *counter)
 {
     const unsigned *const *c = counter;
-    (void)f;
     return *c[0] >= *c[1];
 }
 

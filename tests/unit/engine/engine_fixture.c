@@ -9,9 +9,8 @@
 #include "support/service.h"
 #include "support/test.h"
 
-static void ready(void *context)
+static void ready(void *)
 {
-    (void)context;
 }
 
 static void store(void *context, struct model_output *out, struct engine_action *actions)
@@ -29,9 +28,8 @@ static void store(void *context, struct model_output *out, struct engine_action 
     }
 }
 
-static void engine_failed(void *context)
+static void engine_failed(void *)
 {
-    (void)context;
     fail_msg("out of memory");
 }
 
@@ -76,11 +74,8 @@ static void end_engine(struct engine_fixture *f)
     f->actions = f->last = NULL;
 }
 
-static int remove_one(const char *path, const struct stat *st, int flag, struct FTW *ftw)
+static int remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)st;
-    (void)flag;
-    (void)ftw;
     remove(path);
     return 0;
 }

@@ -79,9 +79,8 @@ WRAP(int, sd_id128_get_boot, sd_id128_t *ret)
     return 0;
 }
 
-WRAP(int, links_start, struct embedded *m, struct links **ret)
+WRAP(int, links_start, struct embedded *, struct links **)
 {
-    (void)m, (void)ret;
     return the.links_error;
 }
 
@@ -107,21 +106,18 @@ WRAP(void, agent_runner_destroy, struct agent_runner *r)
     the.task_count = 0;
 }
 
-WRAP(void, agent_runner_shut_down, struct agent_runner *r)
+WRAP(void, agent_runner_shut_down, struct agent_runner *)
 {
-    (void)r;
     report("the agents know of the shutdown");
 }
 
-WRAP(void, agent_overtake, struct agent_runner *r, uint64_t operation)
+WRAP(void, agent_overtake, struct agent_runner *r, uint64_t)
 {
-    (void)operation;
     assert_non_null(r);
 }
 
-WRAP(void, agent_forget, struct agent_runner *r, const char *resource_id, _unused_ bool is_deleted)
+WRAP(void, agent_forget, struct agent_runner *r, const char *, bool)
 {
-    (void)resource_id;
     assert_non_null(r);
 }
 
@@ -132,8 +128,8 @@ WRAP(char *, agent_describe_watch, const struct agent_runner *r, const char *res
 }
 
 /* The agents of a scenario advertise nothing, and no thread has to ask them. */
-WRAP(uint32_t, validator_read_timeouts, _unused_ struct validator *v,
-     _unused_ const struct resource_type *t, struct timeouts *ret)
+WRAP(uint32_t, validator_read_timeouts, struct validator *, const struct resource_type *,
+     struct timeouts *ret)
 {
     *ret = (struct timeouts){0};
     return ERR_SUCCESS;
@@ -192,11 +188,10 @@ static void note_row(const struct stored_object *row)
     snprintf(the.rows[the.row_count++].key, sizeof(the.rows[0].key), "%s", row->key);
 }
 
-static void on_store(void *context, struct model_output *out, struct engine_action *actions)
+static void on_store(void *, struct model_output *out, struct engine_action *actions)
 {
     struct engine_action **end = &the.actions;
     struct change c;
-    (void)context;
     assert_false(the.is_broken);
     for (size_t at = 0; at < out->changes.size; at += change_size(out->changes.data + at)) {
         assert_int_equal(change_decode(out->changes.data + at, out->changes.size - at, &c), 0);
@@ -211,16 +206,14 @@ static void on_store(void *context, struct model_output *out, struct engine_acti
     *end = actions;
 }
 
-static void on_fail(void *context)
+static void on_fail(void *)
 {
-    (void)context;
     assert_false(the.is_broken);
     the.is_broken = true;
 }
 
-static void on_ready(void *context)
+static void on_ready(void *)
 {
-    (void)context;
     the.readies++;
 }
 
@@ -234,9 +227,8 @@ static const char *code_name(uint32_t code)
     return "an unknown code";
 }
 
-static void on_answer(void *context, uint64_t request, uint32_t code, const char *reason)
+static void on_answer(void *, uint64_t request, uint32_t code, const char *)
 {
-    (void)context, (void)reason;
     report("request %llu: %s", (unsigned long long)request, code_name(code));
 }
 
@@ -402,12 +394,11 @@ static void create_objects(char *const *names, bool is_set)
     }
 }
 
-static void on_previewed(struct engine_preview *p, uint32_t code, const char *text)
+static void on_previewed(struct engine_preview *, uint32_t code, const char *text)
 {
     json_auto_t *preview = NULL;
     const json_t *a;
     size_t i;
-    (void)p;
     assert_true(code == 0 && json_text_parse(text, strlen(text), NULL, &preview) == 0);
     json_array_foreach (json_object_get(preview, "actions"), i, a)
         report("would %s %s%s", json_string_value(json_object_get(a, "action")),

@@ -231,16 +231,14 @@ static void the_adapter_has_the_usual_limit_of_files(void **state)
 
 static unsigned failure_count;
 
-static void on_engine_failed(void *context)
+static void on_engine_failed(void *)
 {
-    (void)context;
     failure_count++;
 }
 
 /* The fixture's own function would allocate. */
-static void drop_output(void *context, struct model_output *out, struct engine_action *actions)
+static void drop_output(void *, struct model_output *out, struct engine_action *)
 {
-    (void)context, (void)actions;
     assert_int_equal(failure_count, 0);
     model_output_fini(out);
 }

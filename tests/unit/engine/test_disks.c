@@ -7,7 +7,7 @@
 
 #define FILESYSTEM "ocf:heartbeat:Filesystem"
 
-static void only_block_devices_are_disks(void **state)
+static void only_block_devices_are_disks(void **)
 {
     static const struct {
         const char *device, *fstype, *options;
@@ -29,7 +29,6 @@ static void only_block_devices_are_disks(void **state)
         {"/dev/shm/image", "ext4", "loop", false},
         {"", "ext4", "", false},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(mounts); i++)
         if (mounts_block_device(mounts[i].device, mounts[i].fstype, mounts[i].options) !=
             mounts[i].is_disk)

@@ -107,9 +107,8 @@ static void test_unknown_types(void **state)
     assert_int_equal(count_changes(f, CHANGE_RESOURCE_ADDED), 0);
 }
 
-static bool not_online(struct engine_fixture *f, const void *context)
+static bool not_online(struct engine_fixture *f, const void *)
 {
-    (void)context;
     return model_resource(f->model, RESOURCE)->o.state != RESOURCE_ONLINE;
 }
 
@@ -178,17 +177,15 @@ static void start_application(struct engine_fixture *f)
     await_state(f, RESOURCE_ONLINE);
 }
 
-static bool is_watched(struct engine_fixture *f, const void *context)
+static bool is_watched(struct engine_fixture *f, const void *)
 {
     _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, RESOURCE);
 
-    (void)context;
     return text;
 }
 
-static bool is_at_rest(struct engine_fixture *f, const void *context)
+static bool is_at_rest(struct engine_fixture *f, const void *)
 {
-    (void)context;
     return f->engine->methods->is_at_rest(f->engine);
 }
 

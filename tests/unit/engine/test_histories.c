@@ -195,9 +195,8 @@ static void one_history(void)
     failover_fini(&fixture);
 }
 
-static void random_histories_keep_the_rules(void **state)
+static void random_histories_keep_the_rules(void **)
 {
-    (void)state;
     uint64_t first = test_seed(1);
     uint64_t count = test_rounds(500, 30000);
     for (present_seed = first; present_seed < first + count; present_seed++)
@@ -205,9 +204,8 @@ static void random_histories_keep_the_rules(void **state)
     present_seed = 0;
 }
 
-static int print_the_seed(void **state)
+static int print_the_seed(void **)
 {
-    (void)state;
     if (present_seed != 0)
         fprintf(stderr, "%.*s\nrepeat with CLUSPORT_ROUNDS=1 CLUSPORT_SEED=%llu\n",
                 (int)fixture.log.size, (const char *)fixture.log.data,

@@ -361,7 +361,7 @@ static bool accepts(const struct link_filter *filter, const char *name, const ch
         filter, &(struct kernel_link){.index = 1, .bridge = bridge, .name = name, .kind = kind});
 }
 
-static void test_filter_of_names_and_kinds(void **state)
+static void test_filter_of_names_and_kinds(void **)
 {
     static const char *const left_out[] = {
         "lo",         "docker0",      "podman0",     "veth1",     "ve-a",   "vb-a",
@@ -372,7 +372,6 @@ static void test_filter_of_names_and_kinds(void **state)
     static const char *const guests[] = {"tun", "macvtap", "vxlan", "geneve"};
     struct link_filter filter = {0};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(left_out); i++)
         assert_false(accepts(&filter, left_out[i], "", 0));
     for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
@@ -392,11 +391,10 @@ static bool update_port(struct link_filter *filter, int index, int bridge)
 }
 
 /* Port i is in bridge 100 + i. */
-static void test_filter_of_bridges(void **state)
+static void test_filter_of_bridges(void **)
 {
     _cleanup_(link_filter_fini) struct link_filter filter = {0};
 
-    (void)state;
     assert_false(update_port(&filter, 1, 0));
     for (int i = 1; i <= 20; i++)
         assert_true(update_port(&filter, i, 100 + i) && !update_port(&filter, i, 100 + i));

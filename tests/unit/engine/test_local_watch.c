@@ -66,10 +66,9 @@ static void report_as_running(struct engine_fixture *f, bool is_checked)
 }
 
 /* The search for the process runs in another thread. */
-static bool is_site_watched(struct engine_fixture *f, const void *unused)
+static bool is_site_watched(struct engine_fixture *f, const void *)
 {
     _cleanup_free_ char *text = f->engine->methods->describe_watch(f->engine, "site");
-    (void)unused;
     return text && strncmp(text, "process", 7) == 0;
 }
 

@@ -36,19 +36,19 @@ WRAP(int, sd_id128_get_boot, sd_id128_t *ret)
     return 0;
 }
 
-WRAP(void, worker_submit, _unused_ struct worker *w, struct worker_job *job)
+WRAP(void, worker_submit, struct worker *, struct worker_job *job)
 {
     assert_null(the.job);
     the.job = job;
 }
 
-WRAP(int, fdatasync, _unused_ int fd)
+WRAP(int, fdatasync, int)
 {
     the.syncs++;
     return 0;
 }
 
-WRAP(int, fsync, _unused_ int fd)
+WRAP(int, fsync, int)
 {
     return 0;
 }
@@ -88,12 +88,12 @@ static void run_for_seconds(unsigned seconds)
     }
 }
 
-static void on_test_pause(_unused_ void *context, int64_t ms)
+static void on_test_pause(void *, int64_t ms)
 {
     the.paused_ms = ms;
 }
 
-static void on_test_tick(_unused_ void *context, _unused_ bool was_paused)
+static void on_test_tick(void *, bool)
 {
     the.ticks++;
 }
@@ -131,7 +131,7 @@ static void expect_facts(const char *expected)
     assert_string_equal(strchr((char *)json.data, '[') + 1, expected);
 }
 
-static int begin_recorder_test(_unused_ void **state)
+static int begin_recorder_test(void **)
 {
     memset(&the, 0, sizeof(the));
     snprintf(the.folder, sizeof(the.folder), "/tmp/clusport-record-XXXXXX");
@@ -142,7 +142,7 @@ static int begin_recorder_test(_unused_ void **state)
     return 0;
 }
 
-static int end_recorder_test(_unused_ void **state)
+static int end_recorder_test(void **)
 {
     end_recorder(true);
     sd_event_unref(the.loop);
@@ -151,7 +151,7 @@ static int end_recorder_test(_unused_ void **state)
     return rmdir(the.folder);
 }
 
-static void it_writes_seldom_unless_something_happens(_unused_ void **state)
+static void it_writes_seldom_unless_something_happens(void **)
 {
     run_for_seconds(100);
     assert_int_equal(the.syncs, 1 + 10);
@@ -175,7 +175,7 @@ static int64_t restart_single_machine(struct model *m, uint64_t revision)
     return until_ns > 0 ? until_ns / NS_PER_MS - START_MS : 0;
 }
 
-static void a_single_machine_notes_its_quiet_time_once_a_minute(_unused_ void **state)
+static void a_single_machine_notes_its_quiet_time_once_a_minute(void **)
 {
     struct model *m = model_create();
     assert_int_equal(restart_single_machine(m, 7), 0);
@@ -211,7 +211,7 @@ static unsigned count_syncs_of_report(struct own_record *o, bool is_whole, const
     return the.syncs - before;
 }
 
-static void a_node_attribute_alone_is_no_reason_to_write(_unused_ void **state)
+static void a_node_attribute_alone_is_no_reason_to_write(void **)
 {
     const struct engine_options options = {.loop = the.loop, .state_dir = "."};
     struct own_record *o;
@@ -224,7 +224,7 @@ static void a_node_attribute_alone_is_no_reason_to_write(_unused_ void **state)
     own_record_destroy(o);
 }
 
-static void only_the_own_shutdown_is_a_fact(_unused_ void **state)
+static void only_the_own_shutdown_is_a_fact(void **)
 {
     const struct engine_options options = {.loop = the.loop, .state_dir = "."};
     json_auto_t *ended = json_pack("{ss}", "report", "unavailable");
@@ -248,7 +248,7 @@ static void only_the_own_shutdown_is_a_fact(_unused_ void **state)
     assert_int_equal(node_recorder_read(the.recorder)->facts[1].kind, FACT_SHUTDOWN);
 }
 
-static void only_a_boot_without_a_clean_stop_is_a_fact(_unused_ void **state)
+static void only_a_boot_without_a_clean_stop_is_a_fact(void **)
 {
     run_for_seconds(15);
     end_recorder(false);
@@ -273,7 +273,7 @@ static void only_a_boot_without_a_clean_stop_is_a_fact(_unused_ void **state)
     assert_int_equal(unlink("node-record.unreadable"), 0);
 }
 
-static void pauses_and_pressure_are_noted_while_the_disk_hangs(_unused_ void **state)
+static void pauses_and_pressure_are_noted_while_the_disk_hangs(void **)
 {
     the.does_disk_hang = true;
     put_file("io", "some avg10=90.00 avg60=9.00\nfull avg10=40.00 avg60=4.00\n");
@@ -311,7 +311,7 @@ static void expect_process_end(int signal, const char *counter, const char *expe
     assert_int_equal(waitpid(pid, NULL, 0), pid);
 }
 
-static void a_lack_of_memory_needs_sigkill_and_a_fresh_count(_unused_ void **state)
+static void a_lack_of_memory_needs_sigkill_and_a_fresh_count(void **)
 {
     put_file("vmstat", "pgfault 1\noom_kill 4\n");
     run_for_seconds(1);

@@ -48,11 +48,10 @@ static void assert_written(const struct port_notification *n, bool is_json, cons
 #define assert_json(n, expected) assert_written(n, true, expected)
 #define assert_text(n, expected) assert_written(n, false, expected)
 
-static void test_events_as_json(void **state)
+static void test_events_as_json(void **)
 {
     struct port_notification n = event_of(CHANGE_NONE);
     struct change *c = &n.change;
-    (void)state;
     n.lost_first = 3, n.lost_last = 9;
     assert_json(&n, "{'kind':'port.lost','initial':false,'v1':'CLUSTER_RECONNECT','name':'x',"
                     "'lost':{'first':3,'last':9,'count':7}}");
@@ -88,11 +87,10 @@ static void test_events_as_json(void **state)
                 "'initial':true,'v1':null,'name':'x','parent':'g1','node':'n1','new':'Up'}");
 }
 
-static void test_values_of_the_registry(void **state)
+static void test_values_of_the_registry(void **)
 {
     struct port_notification n = event_of(CHANGE_REGISTRY_VALUE);
     struct change *c = &n.change;
-    (void)state;
     c->parent_id = "v";
     c->old_value = value_of(VALUE_REGISTRY, 11, &all_ones, 8);
     c->new_value = value_of(VALUE_BYTES, 4, "abcd", 4);
@@ -113,7 +111,7 @@ static void test_values_of_the_registry(void **state)
     assert_text(&n, "1 → 1");
 }
 
-static void test_values_of_events(void **state)
+static void test_values_of_events(void **)
 {
     static const enum change_kind with_ids[] = {
         CHANGE_NODE_GROUP_GAINED,       CHANGE_NODE_GROUP_LOST,
@@ -123,7 +121,6 @@ static void test_values_of_events(void **state)
         CHANGE_RESOURCE_POSSIBLE_OWNERS};
     struct port_notification n = event_of(CHANGE_GROUP_STATE);
     struct change *c = &n.change;
-    (void)state;
     c->old_value = c->new_value = value_of(VALUE_NUMBER, 0, NULL, 0);
     c->node_id = "n1";
     assert_text(&n, "Online on node1");
@@ -156,12 +153,11 @@ static struct change_value take_properties(struct property_table *t, struct buff
     return value_of(VALUE_PROPERTIES, 0, list->data, list->size);
 }
 
-static void test_changed_properties(void **state)
+static void test_changed_properties(void **)
 {
     _cleanup_(buffer_fini) struct buffer from = {0}, to = {0};
     struct property_table t = {0};
     struct port_notification n = event_of(CHANGE_RESOURCE_PRIVATE_PROPERTY);
-    (void)state;
     property_set_dword(&t, "RestartDelay", 1);
     property_set_text(&t, "Gone", "a");
     property_set_text(&t, "ResourceSpecificStatus", "b");
@@ -184,12 +180,11 @@ static void test_changed_properties(void **state)
                     "'new_digits':{'New':'18446744073709551615'}}");
 }
 
-static void test_reports(void **state)
+static void test_reports(void **)
 {
     _cleanup_(buffer_fini) struct buffer list = {0};
     struct property_table t = {0};
     struct port_notification n = event_of(CHANGE_INCIDENT_BEGAN);
-    (void)state;
     property_set(&t, &(struct property){"id", PROPERTY_ULARGE_INTEGER, 7});
     property_set_dword(&t, "planned", 1);
     property_set_dword(&t, "supersedes", 0);
@@ -200,7 +195,7 @@ static void test_reports(void **state)
     assert_text(&n, "moved [incident 7]");
 }
 
-static void test_names_follow_changes(void **state)
+static void test_names_follow_changes(void **)
 {
     static const struct {
         uint64_t transaction;
@@ -217,7 +212,6 @@ static void test_names_follow_changes(void **state)
                  {6, CHANGE_INCIDENT_ENDED, "g", "b", "- c one -"}};
     struct event_names t = {.types = 1 << OBJECT_NODE | 1 << OBJECT_GROUP,
                             .read = name_list_ref(names.read)};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
         const struct change c = {.kind = steps[i].kind,
                                  .transaction = steps[i].transaction,

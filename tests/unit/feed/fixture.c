@@ -50,13 +50,13 @@ void start_feed(size_t ring_size, uint64_t last)
     assert_int_equal(try_to_open(&feed), 0);
 }
 
-int set_up(_unused_ void **state)
+int set_up(void **)
 {
     start_feed(RING, 0);
     return 0;
 }
 
-int tear_down(_unused_ void **state)
+int tear_down(void **)
 {
     feed_unref(TAKE_PTR(feed));
     feed_writer_destroy(TAKE_PTR(writer));

@@ -57,7 +57,7 @@ static void expect_refusal(struct forgery f)
     forgery_fini(&f);
 }
 
-static void test_each_number_of_the_page_is_checked(_unused_ void **state)
+static void test_each_number_of_the_page_is_checked(void **)
 {
     static const size_t fields[] = {offsetof(struct feed_page, magic),
                                     offsetof(struct feed_page, version),
@@ -75,7 +75,7 @@ static void test_each_number_of_the_page_is_checked(_unused_ void **state)
     expect_refusal(odd);
 }
 
-static void test_an_empty_wake_word_is_refused(_unused_ void **state)
+static void test_an_empty_wake_word_is_refused(void **)
 {
     _cleanup_(forgery_fini) struct forgery f = forge(0, SEALS);
     _cleanup_close_ int word = memfd_create("forgery", MFD_CLOEXEC | MFD_ALLOW_SEALING);
@@ -96,7 +96,7 @@ static enum feed_result read_until(const struct forgery *f, uint64_t revision)
     return r;
 }
 
-static void test_a_reader_stops_before_a_record_that_cannot_be(_unused_ void **state)
+static void test_a_reader_stops_before_a_record_that_cannot_be(void **)
 {
     static const struct feed_filler wrong[] = {
         {0}, /* neither a record nor a filler */
@@ -112,7 +112,7 @@ static void test_a_reader_stops_before_a_record_that_cannot_be(_unused_ void **s
     }
 }
 
-static void test_a_reader_skips_no_revision(_unused_ void **state)
+static void test_a_reader_skips_no_revision(void **)
 {
     _cleanup_(forgery_fini) struct forgery f = forge_and_open();
     change_put_revision(f.ring + RECORD, 3, 3, true);
@@ -121,7 +121,7 @@ static void test_a_reader_skips_no_revision(_unused_ void **state)
     assert_int_equal(read_until(&f, 1), FEED_OVERRUN);
 }
 
-static void test_a_reader_is_overrun_by_the_first_reserved_byte(_unused_ void **state)
+static void test_a_reader_is_overrun_by_the_first_reserved_byte(void **)
 {
     _cleanup_(forgery_fini) struct forgery f = forge_and_open();
     assert_int_equal(f.page->reserved, f.page->head);
@@ -133,7 +133,7 @@ static void test_a_reader_is_overrun_by_the_first_reserved_byte(_unused_ void **
     assert_int_equal(read_until(&f, 1), FEED_OVERRUN);
 }
 
-static void test_a_wrong_index_finds_nothing(_unused_ void **state)
+static void test_a_wrong_index_finds_nothing(void **)
 {
     _cleanup_(forgery_fini) struct forgery f = forge_and_open();
     const uint64_t positions[] = {8, CHANGE_ALIGNMENT, 3 * RECORD, FEED_NO_POSITION};
@@ -145,7 +145,7 @@ static void test_a_wrong_index_finds_nothing(_unused_ void **state)
     }
 }
 
-static void test_a_large_chunk_needs_no_descriptor(_unused_ void **state)
+static void test_a_large_chunk_needs_no_descriptor(void **)
 {
     _cleanup_(buffer_fini) struct buffer record = {0};
     start_feed(RING, 0);
@@ -170,7 +170,7 @@ static size_t count_resources(void)
     return count;
 }
 
-static void test_no_descriptor_or_mapping_is_left(_unused_ void **state)
+static void test_no_descriptor_or_mapping_is_left(void **)
 {
     const size_t before = count_resources();
     struct feed_wake_word *words[3];

@@ -57,7 +57,7 @@ static const uint64_t *only(unsigned kind)
 
 /* ---- the ring ---- */
 
-static void every_record_arrives_in_order(_unused_ void **state)
+static void every_record_arrives_in_order(void **)
 {
     start_feed(RING, 41);
     assert_int_equal(feed_head_revision(feed), 41);
@@ -73,7 +73,7 @@ static void every_record_arrives_in_order(_unused_ void **state)
     }
 }
 
-static void a_reader_sees_only_its_kinds(_unused_ void **state)
+static void a_reader_sees_only_its_kinds(void **)
 {
     for (uint64_t r = 1; r <= 100; r++)
         publish(r, r % 10 ? CHANGE_NODE_STATE : CHANGE_GROUP_ADDED, 8);
@@ -100,7 +100,7 @@ static void read_chunks(uint64_t from, uint64_t to, size_t max, bool seeks)
     assert_int_equal(chunk.size, 0);
 }
 
-static void a_chunk_is_whole_records_in_order(_unused_ void **state)
+static void a_chunk_is_whole_records_in_order(void **)
 {
     /* Word by word, and by one call; less than a record, and more than there is. */
     static const size_t sizes[] = {64, 1024, 4032, 4096, 16384, 2 * RING};
@@ -118,7 +118,7 @@ static void a_chunk_is_whole_records_in_order(_unused_ void **state)
     }
 }
 
-static void a_chunk_stays_good_when_the_ring_is_overrun(_unused_ void **state)
+static void a_chunk_stays_good_when_the_ring_is_overrun(void **)
 {
     uint64_t last = 0;
 
@@ -137,7 +137,7 @@ static void a_chunk_stays_good_when_the_ring_is_overrun(_unused_ void **state)
     assert_int_equal(feed_seek(feed, 1, &cursor), -ENODATA);
 }
 
-static void any_revision_still_held_is_found(_unused_ void **state)
+static void any_revision_still_held_is_found(void **)
 {
     start_feed(RING, 1000);
 
@@ -168,7 +168,7 @@ static void any_revision_still_held_is_found(_unused_ void **state)
     assert_int_equal(feed_seek(feed, last + 2, &cursor), -ERANGE);
 }
 
-static void a_record_too_big_for_the_ring_leaves_a_gap(_unused_ void **state)
+static void a_record_too_big_for_the_ring_leaves_a_gap(void **)
 {
     const uint64_t *nodes = only(CHANGE_NODE_STATE);
 
@@ -187,7 +187,7 @@ static void a_record_too_big_for_the_ring_leaves_a_gap(_unused_ void **state)
     expect_record(nodes, 3);
 }
 
-static void a_chunk_ends_before_a_gap(_unused_ void **state)
+static void a_chunk_ends_before_a_gap(void **)
 {
     const uint64_t *nodes = only(CHANGE_NODE_STATE);
 
@@ -207,7 +207,7 @@ static void a_chunk_ends_before_a_gap(_unused_ void **state)
     assert_int_equal(cursor.revision, 7);
 }
 
-static void a_batch_may_be_bigger_than_the_ring(_unused_ void **state)
+static void a_batch_may_be_bigger_than_the_ring(void **)
 {
     _cleanup_(buffer_fini) struct buffer batch = {0};
     seek(1);
@@ -237,7 +237,7 @@ static void publish_part(uint64_t from, uint64_t to, uint64_t first, uint64_t la
     feed_publish_chunk(writer, part.data, part.size);
 }
 
-static void a_transaction_appears_with_its_last_change(_unused_ void **state)
+static void a_transaction_appears_with_its_last_change(void **)
 {
     seek(1);
     publish_part(1, 3, 2, 6);
@@ -256,7 +256,7 @@ static void a_transaction_appears_with_its_last_change(_unused_ void **state)
     assert_int_equal(next(NULL), FEED_EMPTY);
 }
 
-static void an_unfinished_transaction_may_overrun_the_ring(_unused_ void **state)
+static void an_unfinished_transaction_may_overrun_the_ring(void **)
 {
     struct feed_cursor behind;
     publish(1, CHANGE_NODE_STATE, 200);
@@ -274,7 +274,7 @@ static void an_unfinished_transaction_may_overrun_the_ring(_unused_ void **state
     assert_int_equal(cursor.revision, 2);
 }
 
-static void nobody_else_can_write_or_shrink_it(_unused_ void **state)
+static void nobody_else_can_write_or_shrink_it(void **)
 {
     int fd = feed_writer_fd(writer);
     assert_ptr_equal(mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0), MAP_FAILED);
@@ -286,7 +286,7 @@ static void nobody_else_can_write_or_shrink_it(_unused_ void **state)
     munmap(map, 4096);
 }
 
-static void what_is_no_feed_is_refused(_unused_ void **state)
+static void what_is_no_feed_is_refused(void **)
 {
     struct feed *f = NULL;
     struct feed_writer *w = NULL;
@@ -367,7 +367,7 @@ static void race_write(void)
     }
 }
 
-static void processes_read_beside_a_fast_writer(_unused_ void **state)
+static void processes_read_beside_a_fast_writer(void **)
 {
     pid_t readers[3];
     int ready[2];
@@ -403,7 +403,7 @@ static void *race_thread(void *f)
     return (void *)(intptr_t)race_read(f, &(uint64_t){0});
 }
 
-static void threads_share_one_mapping(_unused_ void **state)
+static void threads_share_one_mapping(void **)
 {
     pthread_t threads[2];
     for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
@@ -416,7 +416,7 @@ static void threads_share_one_mapping(_unused_ void **state)
     }
 }
 
-static void a_chunk_is_returned_only_with_a_wanted_kind(_unused_ void **state)
+static void a_chunk_is_returned_only_with_a_wanted_kind(void **)
 {
     for (unsigned published = 1; published < CHANGE_KIND_COUNT; published++) {
         publish(published, published, 8);
@@ -430,7 +430,7 @@ static void a_chunk_is_returned_only_with_a_wanted_kind(_unused_ void **state)
     }
 }
 
-static void ends_of_names_are_known_beyond_the_ring(_unused_ void **state)
+static void ends_of_names_are_known_beyond_the_ring(void **)
 {
     const uint64_t deletion = 7 * FEED_MARK_BLOCK + 9, last = 12 * FEED_MARK_BLOCK + 3;
     start_feed(RING, 1000);

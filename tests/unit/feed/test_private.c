@@ -46,7 +46,7 @@ static void expect_woken(struct waiting_thread *t)
     assert_int_equal(t->result, 0);
 }
 
-static void test_each_reason_ends_a_wait_on_a_private_feed(_unused_ void **state)
+static void test_each_reason_ends_a_wait_on_a_private_feed(void **)
 {
     const struct timespec past = clock_deadline(0);
     struct waiting_thread t;
@@ -81,7 +81,7 @@ static void test_each_reason_ends_a_wait_on_a_private_feed(_unused_ void **state
     assert_memory_equal(chunk.data, expected.data, expected.size);
 }
 
-static void test_the_end_of_a_transaction_wakes_for_its_earlier_kinds(_unused_ void **state)
+static void test_the_end_of_a_transaction_wakes_for_its_earlier_kinds(void **)
 {
     _cleanup_(buffer_fini) struct buffer first = {0};
     struct waiting_thread t;
@@ -96,7 +96,7 @@ static void test_the_end_of_a_transaction_wakes_for_its_earlier_kinds(_unused_ v
 }
 
 /* A reader that slept on would be overrun, and in the end report changes of other kinds as lost. */
-static void test_other_kinds_wake_a_reader_before_they_overrun_it(_unused_ void **state)
+static void test_other_kinds_wake_a_reader_before_they_overrun_it(void **)
 {
     struct waiting_thread t;
     assert_int_equal(feed_create_private(RING, NULL, &writer, &feed), 0);
@@ -144,7 +144,7 @@ static void release(struct feed_supply *s)
     counts_of(s)->releases++;
 }
 
-static void test_a_supply_publishes_for_the_threads_that_do_not_attend(_unused_ void **state)
+static void test_a_supply_publishes_for_the_threads_that_do_not_attend(void **)
 {
     struct counting_supply s = {.supply = {attend, interrupt, resume, release},
                                 .result = -ETIMEDOUT};
@@ -184,7 +184,7 @@ static void test_a_supply_publishes_for_the_threads_that_do_not_attend(_unused_ 
     sem_destroy(&s.interrupted);
 }
 
-static void test_a_single_thread_attends_and_leaves_silently(_unused_ void **state)
+static void test_a_single_thread_attends_and_leaves_silently(void **)
 {
     struct counting_supply s = {.supply = {attend, interrupt, resume, release}};
     struct waiting_thread t;

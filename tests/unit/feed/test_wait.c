@@ -13,7 +13,7 @@
 #include "fixture.h"
 #include "support/threads.h"
 
-static void a_wait_ends_at_its_deadline(_unused_ void **state)
+static void a_wait_ends_at_its_deadline(void **)
 {
     struct timespec deadline = clock_deadline(20 * NS_PER_MS);
     assert_int_equal(feed_wait(feed, feed_ticket(feed), 1, &deadline), -ETIMEDOUT);
@@ -27,7 +27,7 @@ static void a_wait_ends_at_its_deadline(_unused_ void **state)
 }
 
 /* A thread that waits for longer looks again now and then, which is no time-out. */
-static void a_long_wait_is_cut_before_its_deadline(_unused_ void **state)
+static void a_long_wait_is_cut_before_its_deadline(void **)
 {
     struct timespec deadline = clock_deadline(1200 * NS_PER_MS);
     unsigned looks = 0;
@@ -39,7 +39,7 @@ static void a_long_wait_is_cut_before_its_deadline(_unused_ void **state)
     assert_true(clock_now_ns(CLOCK_MONOTONIC) >= timespec_to_ns(&deadline));
 }
 
-static void the_kernel_wakes_only_interested_waiters(_unused_ void **state)
+static void the_kernel_wakes_only_interested_waiters(void **)
 {
     uint32_t bits[] = {feed_bits_of_kind(CHANGE_NODE_STATE), feed_bits_of_kind(CHANGE_GROUP_STATE)};
     /* The children count their wake-ups where we can see it, and see there when they shall end. */
@@ -85,7 +85,7 @@ static void the_kernel_wakes_only_interested_waiters(_unused_ void **state)
     munmap((void *)counts, 4096);
 }
 
-static void every_kind_has_a_bit_and_none_is_local(_unused_ void **state)
+static void every_kind_has_a_bit_and_none_is_local(void **)
 {
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
         assert_int_not_equal(feed_bits_of_kind(kind), 0);
@@ -144,14 +144,14 @@ static void wake_many_rounds(struct feed *f)
     }
 }
 
-static void no_waiting_thread_misses_a_wake_up(_unused_ void **state)
+static void no_waiting_thread_misses_a_wake_up(void **)
 {
     wake_many_rounds(feed);
     wake_many_rounds(NULL);
 }
 
 /* Every process of the same user can do that to all threads that wait on its wake word. */
-static void a_thread_moved_to_another_futex_is_woken(_unused_ void **state)
+static void a_thread_moved_to_another_futex_is_woken(void **)
 {
     static uint32_t elsewhere;
     pthread_t thread;
@@ -170,7 +170,7 @@ static void a_thread_moved_to_another_futex_is_woken(_unused_ void **state)
 }
 
 /* Each user has a word, which goes with its last reader, and all are woken. */
-static void users_wait_on_words_of_their_own(_unused_ void **state)
+static void users_wait_on_words_of_their_own(void **)
 {
     struct feed_wake_word *a, *again, *b;
     struct feed *of_a, *of_b;
@@ -199,7 +199,7 @@ static void users_wait_on_words_of_their_own(_unused_ void **state)
     feed_unref(of_b);
 }
 
-static void quorum_wakes_at_once(_unused_ void **state)
+static void quorum_wakes_at_once(void **)
 {
     for (int quorate = 0; quorate < 2; quorate++) {
         const uint32_t before = feed_ticket(feed);
@@ -212,7 +212,7 @@ static void quorum_wakes_at_once(_unused_ void **state)
     }
 }
 
-static void a_wait_without_a_feed_has_a_deadline(_unused_ void **state)
+static void a_wait_without_a_feed_has_a_deadline(void **)
 {
     struct waiting_room d = {.lock = PTHREAD_MUTEX_INITIALIZER};
     struct timespec deadline = clock_deadline(5 * NS_PER_MS);

@@ -52,43 +52,38 @@ WRAP(int, sd_id128_get_boot, sd_id128_t *ret)
     return 0;
 }
 
-WRAP(int, adapter_create, sd_event *loop, const char *program, const struct adapter_events *events,
+WRAP(int, adapter_create, sd_event *, const char *, const struct adapter_events *events,
      struct adapter_process **ret)
 {
-    (void)loop, (void)program;
     the.adapter = *events;
     *ret = (struct adapter_process *)&the;
     return 0;
 }
 
-WRAP(void, adapter_destroy, struct adapter_process *a)
+WRAP(void, adapter_destroy, struct adapter_process *)
 {
-    (void)a;
 }
 
-WRAP(int, adapter_send, struct adapter_process *a, const struct buffer *line)
+WRAP(int, adapter_send, struct adapter_process *, const struct buffer *line)
 {
-    (void)a;
     if (!memmem(line->data, line->size, "take-over", strlen("take-over")))
         printf("> %.*s", (int)line->size, (const char *)line->data);
     return 0;
 }
 
-WRAP(int, own_record_create, const struct engine_options *options,
-     void (*paused)(void *context, int64_t ms), void *context, struct own_record **ret)
+WRAP(int, own_record_create, const struct engine_options *,
+     void (*paused)(void *context, int64_t ms), void *, struct own_record **)
 {
-    (void)options, (void)context, (void)ret;
     the.paused = paused;
     return 0;
 }
 
-static uint64_t on_adopt(_unused_ void *context, _unused_ const char *request_id)
+static uint64_t on_adopt(void *, const char *)
 {
     return ++the.last_request;
 }
 
-static void on_store(_unused_ void *context, struct model_output *out,
-                     struct engine_action *actions)
+static void on_store(void *, struct model_output *out, struct engine_action *actions)
 {
     struct change c;
     engine_actions_free(actions);
@@ -101,26 +96,26 @@ static void on_store(_unused_ void *context, struct model_output *out,
     model_output_fini(out);
 }
 
-static void on_fail(_unused_ void *context)
+static void on_fail(void *)
 {
     fail_msg("the transaction has failed");
 }
 
-static void on_ready(_unused_ void *context)
+static void on_ready(void *)
 {
 }
 
-static void on_quorum(_unused_ void *context, _unused_ bool quorate)
+static void on_quorum(void *, bool)
 {
 }
 
-static void on_answer(_unused_ void *context, uint64_t request, uint32_t code, const char *reason)
+static void on_answer(void *, uint64_t request, uint32_t code, const char *reason)
 {
     report("request %u: code %u%s%s", (unsigned)request, code, reason && *reason ? ", " : "",
            reason ? reason : "");
 }
 
-static void on_previewed(_unused_ struct engine_preview *p, uint32_t code, const char *text)
+static void on_previewed(struct engine_preview *, uint32_t code, const char *text)
 {
     report("preview: code %u%s%s", code, text && *text ? ", " : "", text ? text : "");
 }

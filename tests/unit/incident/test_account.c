@@ -102,7 +102,7 @@ static const struct example {
      {EXIT("corosync", -50000, SIGBUS), FACT(STOPPED, -40000, -5000, .value = 3000)}},
 };
 
-static void each_fault_has_its_account(_unused_ void **state)
+static void each_fault_has_its_account(void **)
 {
     for (const struct example *e = examples; e < examples + ARRAY_SIZE(examples); e++) {
         const struct seen_outage o = {.timing = {.token_ms = 1000, .membership_ms = 3000},
@@ -121,7 +121,7 @@ static void each_fault_has_its_account(_unused_ void **state)
     }
 }
 
-static void a_torn_write_leaves_the_one_before(_unused_ void **state)
+static void a_torn_write_leaves_the_one_before(void **)
 {
     char file[NODE_RECORD_FILE_SIZE];
     struct node_record r = {.serial = 8, .alive_ms = 1000, .next_ms = 3000}, read;
@@ -138,7 +138,7 @@ static void a_torn_write_leaves_the_one_before(_unused_ void **state)
     assert_int_equal(node_record_decode_file(file, sizeof(file), &read), -EBADMSG);
 }
 
-static void a_full_record_keeps_what_lasts_and_fits(_unused_ void **state)
+static void a_full_record_keeps_what_lasts_and_fits(void **)
 {
     char slot[NODE_RECORD_SLOT_SIZE];
     struct node_record r = {.alive_ms = BEGAN_MS};
@@ -152,7 +152,7 @@ static void a_full_record_keeps_what_lasts_and_fits(_unused_ void **state)
     assert_int_equal(node_record_encode_slot(&r, slot), 0);
 }
 
-static void a_set_clock_moves_only_the_facts_of_this_boot(_unused_ void **state)
+static void a_set_clock_moves_only_the_facts_of_this_boot(void **)
 {
     struct node_record old = {.boot = "a", .next_ms = 3000}, r = {.boot = "b"};
     node_record_add(&old, FACT_CUT_OFF, NULL, 1000)->lasts = true;
@@ -167,7 +167,7 @@ static void a_set_clock_moves_only_the_facts_of_this_boot(_unused_ void **state)
     assert_true(r.facts[2].from_ms == 59000 && r.facts[2].until_ms == 60000);
 }
 
-static void a_crash_is_remembered_for_one_boot(_unused_ void **state)
+static void a_crash_is_remembered_for_one_boot(void **)
 {
     struct node_record stored = {.boot = "a", .next_ms = 3000};
     for (const char *boot = "bbc"; *boot; boot++) {

@@ -4,7 +4,7 @@
 #include "support/test.h"
 
 /* Snapshots and incident.ended are made of the note. */
-static void an_incident_that_is_open_during_an_upgrade_loses_its_passwords(void **state)
+static void an_incident_that_is_open_during_an_upgrade_loses_its_passwords(void **)
 {
     const struct incident stored = {.name = "bypass=on",
                                     .object_id = "1",
@@ -13,7 +13,6 @@ static void an_incident_that_is_open_during_an_upgrade_loses_its_passwords(void 
                                     .reason = "token=sesame"};
     _cleanup_(buffer_fini) struct buffer note = {0};
     _cleanup_(incident_freep) struct incident *read = NULL;
-    (void)state;
     assert_int_equal(incident_encode_note(&stored, &note), 0);
     assert_int_equal(buffer_append(&note, "", 1), 0);
     assert_int_equal(incident_decode_note((const char *)note.data, &read), 0);

@@ -21,9 +21,8 @@ int scratch_setup(void **state)
     return 0;
 }
 
-static int remove_one(const char *path, const struct stat *st, int type, struct FTW *ftw)
+static int remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)st, (void)type, (void)ftw;
     return remove(path);
 }
 

@@ -29,9 +29,8 @@ static void fill(struct journal_batch *b, uint64_t changes, size_t rows)
     }
 }
 
-static void test_round_trip(void **state)
+static void test_round_trip(void **)
 {
-    (void)state;
     for (unsigned i = 0; i < 16; i++) {
         _cleanup_(journal_batch_fini) struct journal_batch b = {0}, back = {0};
         _cleanup_(buffer_fini) struct buffer out = {0};
@@ -46,13 +45,12 @@ static void test_round_trip(void **state)
 }
 
 /* Each beginning, and each batch with something behind it, is refused. */
-static void test_other_sizes(void **state)
+static void test_other_sizes(void **)
 {
     _cleanup_(journal_batch_fini) struct journal_batch b = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
     struct journal_batch back;
 
-    (void)state;
     fill(&b, 2, 3);
     assert_int_equal(journal_batch_encode(&b, &out), 0);
     for (size_t size = 0; size < out.size; size++) {
@@ -75,12 +73,11 @@ static void refuse(const struct buffer *good, size_t at, uint32_t value)
     assert_int_equal(journal_batch_decode(bad.data, bad.size, &back), -EBADMSG);
 }
 
-static void test_hostile_bytes(void **state)
+static void test_hostile_bytes(void **)
 {
     _cleanup_(journal_batch_fini) struct journal_batch b = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
 
-    (void)state;
     fill(&b, 2, 3);
     assert_int_equal(journal_batch_encode(&b, &out), 0);
     const size_t rows = 24 + b.changes.size;
@@ -98,7 +95,7 @@ static void test_hostile_bytes(void **state)
     refuse(&out, rows + 12, 0x00414141); /* a key with a NUL */
 }
 
-static void test_changes_have_the_revisions_of_their_batch(void **state)
+static void test_changes_have_the_revisions_of_their_batch(void **)
 {
     static const struct {
         uint64_t first, last, revisions[2];
@@ -115,7 +112,6 @@ static void test_changes_have_the_revisions_of_their_batch(void **state)
         {1, 0, {0}, 0, -EBADMSG},
         {0, 1, {0}, 0, -EBADMSG},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(journal_batch_fini) struct journal_batch b = {0}, decoded = {0};
         _cleanup_(buffer_fini) struct buffer out = {0};

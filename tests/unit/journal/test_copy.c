@@ -121,10 +121,9 @@ static void assert_unchanged(const struct buffer *old)
     assert_memory_equal(now.data, old->data, old->size);
 }
 
-static void test_everything(void **state)
+static void test_everything(void **)
 {
     static const size_t sizes[] = {1, 700, 10000, SIZE_MAX};
-    (void)state;
     write_entries(from, 1, 60);
     write_entry(from, 61); /* is not committed */
     write_entries(to, 1, 3);
@@ -141,9 +140,8 @@ static void test_everything(void **state)
     assert_int_equal(journal_check(to), 0);
 }
 
-static void test_newest(void **state)
+static void test_newest(void **)
 {
-    (void)state;
     write_entries(from, 1, 10);
     assert_copy(0, 1000);
     assert_true(began_after == 0);
@@ -172,10 +170,9 @@ static void test_newest(void **state)
 }
 
 /* The source no longer has the changes that follow the other's last. */
-static void test_gap(void **state)
+static void test_gap(void **)
 {
     const struct journal_options keep = {.keep_changes = 10};
-    (void)state;
     journal_close(from);
     from = open_journal(from_path, &keep);
     write_entries(from, 1, 30);
@@ -190,10 +187,9 @@ static void test_gap(void **state)
     journal_copy_close(c);
 }
 
-static void test_interrupted(void **state)
+static void test_interrupted(void **)
 {
     _cleanup_(buffer_fini) struct buffer old = {0};
-    (void)state;
     write_entries(from, 1, 60);
     write_entries(to, 1, 3);
     assert_int_equal(journal_dump(to, 0, &old), 0);
@@ -220,11 +216,10 @@ static void test_interrupted(void **state)
 }
 
 /* Any byte of any part changed, or its end missing: refused, or a valid journal; never half of it. */
-static void test_hostile_parts(void **state)
+static void test_hostile_parts(void **)
 {
     struct buffer parts[64] = {0};
     size_t count = 0, refused = 0;
-    (void)state;
     write_entries(from, 1, 6);
     struct journal_copy *c = open_copy(0);
     do
@@ -259,10 +254,9 @@ static void test_hostile_parts(void **state)
 }
 
 /* A reader beside it sees the old journal, then the new one. */
-static void test_reader(void **state)
+static void test_reader(void **)
 {
     struct journal *reader = open_journal(to_path, &(struct journal_options){.read_only = true});
-    (void)state;
     write_entries(from, 1, 30);
     write_entries(to, 1, 3);
     struct journal_copy *c = open_copy(0);
@@ -289,9 +283,8 @@ static uint64_t import_next_part(struct journal *j)
 }
 
 /* A child imports everything again and again, and is killed at any moment. */
-static void test_killed(void **state)
+static void test_killed(void **)
 {
-    (void)state;
     write_entries(from, 1, 40);
     for (int parts = 1; parts <= 30; parts++) {
         journal_close(TAKE_PTR(to));

@@ -289,7 +289,7 @@ static void test_an_older_journal_gets_checksums(void **state)
 }
 
 /* Stored journals have the checksums of libxxhash, which has a method for each of these sizes. */
-static void test_checksums_stay_the_same(void **state)
+static void test_checksums_stay_the_same(void **)
 {
     static const struct {
         size_t size;
@@ -298,7 +298,6 @@ static void test_checksums_stay_the_same(void **state)
                {16, 0x8355e3a6f61770db},  {100, 0x004e4f921a64bd1c}, {200, 0xf42a8864feaf0703},
                {5000, 0xb418500fc42320ee}};
     uint8_t data[5000];
-    (void)state;
     for (size_t i = 0; i < sizeof(data); i++)
         data[i] = (uint8_t)(i % 251);
     for (size_t i = 0; i < ARRAY_SIZE(all); i++)

@@ -31,9 +31,8 @@ static char synced[500];    /* names of the files that were synced or renamed */
 static bool is_copy_on_write;
 
 bool disk_writes_in_place(const char *path);
-bool disk_writes_in_place(const char *path)
+bool disk_writes_in_place(const char *)
 {
-    (void)path;
     return !is_copy_on_write;
 }
 
@@ -221,17 +220,13 @@ static int write_entry(void)
                                                  entry_number + 5, entry_number + 70, true});
 }
 
-static int accept_entry(void *context, uint64_t number, const void *head, size_t head_size,
-                        const void *data, size_t size)
+static int accept_entry(void *context, uint64_t, const void *, size_t, const void *, size_t)
 {
-    (void)number, (void)head, (void)head_size, (void)data, (void)size;
     return *(int *)context;
 }
 
-static int accept_row(void *context, enum object_type type, const char *key, const char *json,
-                      size_t size)
+static int accept_row(void *context, enum object_type type, const char *, const char *, size_t)
 {
-    (void)key, (void)json, (void)size;
     *(int *)context += (int)type;
     return 0;
 }
@@ -255,9 +250,8 @@ static int read_all(void)
     return r;
 }
 
-static void test_commits(void **state)
+static void test_commits(void **)
 {
-    (void)state;
     for (uint64_t n = 1; n <= 2; n++) {
         prepare_batch(n);
         assert_true(fail_each(false, commit_batch) > 8);
@@ -283,11 +277,10 @@ static void test_commits(void **state)
     prepare_batch(0);
 }
 
-static void test_entries(void **state)
+static void test_entries(void **)
 {
     _cleanup_(journal_place_fini) struct journal_place p = {0};
     int sum = 0;
-    (void)state;
     for (uint64_t n = 1; n <= 4; n++) {
         prepare_batch(n);
         fail_each(n == 4, write_entry);
@@ -343,10 +336,9 @@ static int import_parts(void)
     return MIN(r, 0);
 }
 
-static void test_copies(void **state)
+static void test_copies(void **)
 {
     struct journal *source = open_journal(beside(scratch, ".source"), NULL), *target = j;
-    (void)state;
     for (copy_after = 0; copy_after <= 2; copy_after += 2) {
         j = source;
         for (uint64_t n = copy_after ? 4 : 1; n <= copy_after + 3; n++) {
@@ -400,9 +392,8 @@ static int back_up(void)
     return r;
 }
 
-static void test_opening_and_backups(void **state)
+static void test_opening_and_backups(void **)
 {
-    (void)state;
     assert_int_equal(commit_changes(j, 3, 10), 0);
     assert_int_equal(query_number(j, "PRAGMA page_size"), 8192);
     assert_int_equal(query_number(j, "PRAGMA wal_autocheckpoint"), 500);
@@ -437,11 +428,10 @@ static void test_opening_and_backups(void **state)
                      0); /* its log may still be needed */
 }
 
-static void test_the_other_files_of_a_journal_are_removed(void **state)
+static void test_the_other_files_of_a_journal_are_removed(void **)
 {
     static const char *const endings[] = {".x-wal", ".x-shm", ".x-journal", ".x-lock",
                                           ".x-spare/blocks"};
-    (void)state;
     assert_int_equal(mkdir(beside(scratch, ".x-spare"), 0700), 0);
     for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
         assert_int_equal(close(open(beside(scratch, endings[i]), O_CREAT | O_WRONLY, 0600)), 0);
@@ -467,13 +457,12 @@ static uint64_t size_of(const char *ending)
     return stat(beside(scratch, ending), &st) == 0 ? (uint64_t)st.st_size : 0;
 }
 
-static void test_the_reserve_is_used_and_restored(void **state)
+static void test_the_reserve_is_used_and_restored(void **)
 {
     /* It replaces that of release 1.0.0. */
     assert_int_equal(journal_execute(j, "INSERT INTO meta VALUES('reserve', zeroblob(1000))"), 0);
     journal_close(j);
     j = open_journal(scratch->path, &(struct journal_options){.reserve = true});
-    (void)state;
     assert_int_equal(reserve(), 256 << 10);
     assert_int_equal(size_of("-wal"), 6 << 20);
     assert_true(size_of("") >= query_number(j, "PRAGMA page_count") * 8192 + (256 << 10));
@@ -514,9 +503,8 @@ static void test_the_reserve_is_used_and_restored(void **state)
     assert_int_equal(query_number(j, "PRAGMA busy_timeout"), 5000);
 }
 
-static void test_spare_blocks_are_given_up_and_restored(void **state)
+static void test_spare_blocks_are_given_up_and_restored(void **)
 {
-    (void)state;
     assert_int_equal(size_of("-spare"), 0);
     is_copy_on_write = true;
     journal_use_reserve(j);

@@ -20,18 +20,16 @@ static const char *const all_endings[] = {"", "-wal", "-lock", "-shm"};
 static bool is_copy_on_write;
 
 /* Replaces the function of src/base, so that the test needs no such file system. */
-bool disk_writes_in_place(const char *path)
+bool disk_writes_in_place(const char *)
 {
-    (void)path;
     return !is_copy_on_write;
 }
 
 static unsigned slept_ms;
 static int reader_to_end = -1; /* socket of a process that ends while the journal sleeps */
 
-WRAP(int, nanosleep, const struct timespec *time, struct timespec *rest)
+WRAP(int, nanosleep, const struct timespec *time, struct timespec *)
 {
-    (void)rest;
     slept_ms += (unsigned)(time->tv_nsec / 1000000);
     if (reader_to_end < 0)
         return 0;
@@ -158,14 +156,13 @@ static void test_no_link_is_followed_and_no_file_inherited(void **state)
     journal_close(j);
 }
 
-static void test_results_of_sqlite_become_error_numbers(void **state)
+static void test_results_of_sqlite_become_error_numbers(void **)
 {
     static const int cases[][2] = {
         {SQLITE_READONLY, EACCES}, {SQLITE_BUSY, EBUSY},     {SQLITE_LOCKED, EBUSY},
         {SQLITE_TOOBIG, EMSGSIZE}, {SQLITE_MISUSE, EIO},     {SQLITE_IOERR_NOMEM, ENOMEM},
         {SQLITE_IOERR_READ, EIO},  {SQLITE_NOMEM, ENOMEM},   {SQLITE_PERM, EACCES},
         {SQLITE_AUTH, EACCES},     {SQLITE_SCHEMA, EUCLEAN}, {SQLITE_CORRUPT, EUCLEAN}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_int_equal(journal_errno(NULL, cases[i][0]), -cases[i][1]);
 }

@@ -51,11 +51,9 @@ static void test_objects_and_changes_stay(void **state)
     assert_int_equal(journal_check(j), 0);
 }
 
-static int refuse_second(void *context, enum object_type type, const char *key, const char *json,
-                         size_t size)
+static int refuse_second(void *context, enum object_type, const char *, const char *, size_t)
 {
     int *calls = context;
-    (void)type, (void)key, (void)json, (void)size;
     return ++*calls == 2 ? -ECANCELED : 0;
 }
 

@@ -40,9 +40,8 @@ static void pass_time(int64_t ms)
     clock_run_ms((uint64_t)ms);
 }
 
-WRAP(int, pthread_cond_timedwait, pthread_cond_t *c, pthread_mutex_t *m, const struct timespec *t)
+WRAP(int, pthread_cond_timedwait, pthread_cond_t *, pthread_mutex_t *, const struct timespec *t)
 {
-    (void)c, (void)m;
     if (t->tv_nsec >= 1000000000)
         return EINVAL;
     pass_time(timespec_to_ns(t) / NS_PER_MS - clock_now_ms(CLOCK_MONOTONIC));
@@ -73,7 +72,7 @@ WRAP(int, poll, struct pollfd *fds, nfds_t count, int timeout_ms)
 }
 
 /* A second thread would move the frozen clock at random. Without it, calls check the node. */
-WRAP(void, session_majority_start, _unused_ struct session *s)
+WRAP(void, session_majority_start, struct session *)
 {
 }
 
@@ -109,8 +108,7 @@ void remote_cluster_destroy(struct remote_cluster *c)
     free(c);
 }
 
-uint32_t remote_cluster_find_first_addresses(_unused_ struct remote_cluster *c,
-                                             struct address_list *l)
+uint32_t remote_cluster_find_first_addresses(struct remote_cluster *, struct address_list *l)
 {
     address_list_add_sockets(l, script.first_addresses);
     if (l->count > 0)
@@ -119,14 +117,13 @@ uint32_t remote_cluster_find_first_addresses(_unused_ struct remote_cluster *c,
     return ERR_RPC_S_SERVER_UNAVAILABLE;
 }
 
-void remote_cluster_resolve(struct remote_cluster *c, int cancel_fd, struct address_list *l)
+void remote_cluster_resolve(struct remote_cluster *, int, struct address_list *l)
 {
-    (void)c, (void)cancel_fd;
     transcript_add(&script.steps, "dns");
     address_list_add_sockets(l, script.later_addresses);
 }
 
-void remote_cluster_learn_nodes(_unused_ struct remote_cluster *c, struct rpc_client *client,
+void remote_cluster_learn_nodes(struct remote_cluster *, struct rpc_client *client,
                                 size_t connected, struct address_list *l)
 {
     INVARIANT(l->items[connected].path[0] == client->node);
@@ -239,12 +236,11 @@ static void answer_call(char node, const struct rpc_op *op, void *args, struct r
     }
 }
 
-uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
+uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *,
                          const struct rpc_op *op, void *args, struct rpc_arena *arena)
 {
     struct scripted_failure *f = &script.failure;
 
-    (void)i;
     if (c->is_broken)
         return ERR_RPC_S_SERVER_UNAVAILABLE;
     if (op != &private_op_GetRelease && op != &private_op_Identify)
@@ -306,28 +302,27 @@ uint32_t rpc_client_follow(struct rpc_client *c, const struct rpc_interface *i,
     return 0;
 }
 
-bool rpc_client_is_remote(_unused_ const struct rpc_client *c)
+bool rpc_client_is_remote(const struct rpc_client *)
 {
     return true;
 }
 
-int rpc_client_attend(struct rpc_client *c, const struct timespec *deadline,
+int rpc_client_attend(struct rpc_client *, const struct timespec *,
                       bool (*is_over)(const void *context), const void *context)
 {
-    (void)c, (void)deadline;
     return is_over(context) ? 0 : -ETIMEDOUT;
 }
 
-void rpc_client_interrupt(_unused_ struct rpc_client *c)
+void rpc_client_interrupt(struct rpc_client *)
 {
     script.interruptions++;
 }
 
-void rpc_client_resume(_unused_ struct rpc_client *c)
+void rpc_client_resume(struct rpc_client *)
 {
 }
 
-int rpc_client_watch_fd(_unused_ const struct rpc_client *c)
+int rpc_client_watch_fd(const struct rpc_client *)
 {
     return STDERR_FILENO;
 }

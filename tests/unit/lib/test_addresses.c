@@ -54,10 +54,9 @@ WRAP(int, slow_job_run, struct slow_job *job, unsigned timeout_ms, int cancel_fd
     return 0;
 }
 
-WRAP(uint32_t, rpc_client_call, struct rpc_client *c, const struct rpc_interface *i,
-     const struct rpc_op *op, void *args, struct rpc_arena *arena)
+WRAP(uint32_t, rpc_client_call, struct rpc_client *, const struct rpc_interface *,
+     const struct rpc_op *, void *args, struct rpc_arena *arena)
 {
-    (void)c, (void)i, (void)op;
     ((struct private_ListNodeAddresses *)args)->nodes = told ? rpc_arena_text(arena, told) : NULL;
     return told ? 0 : ERR_RPC_S_CALL_FAILED;
 }
@@ -103,7 +102,7 @@ static void expect_reason(const char *part)
         fail_msg("'%s' is not in: %s", part, ClusportGetReason());
 }
 
-static void test_hosts_and_ports(_unused_ void **state)
+static void test_hosts_and_ports(void **)
 {
     static const char *const cases[][2] = {
         {"AZaz_09-.Example.", "azaz_09-.example.:7= "},
@@ -134,7 +133,7 @@ static void test_hosts_and_ports(_unused_ void **state)
     assert_true(host_and_port_parse(longest + 1, 7, &h));
 }
 
-static void test_a_list_has_each_path_once_and_an_end(_unused_ void **state)
+static void test_a_list_has_each_path_once_and_an_end(void **)
 {
     _cleanup_(address_list_fini) struct address_list l = {0}, copy = {0};
 
@@ -156,7 +155,7 @@ static uint32_t read_nodes_of_shop(const char **ret)
     return error;
 }
 
-static void test_the_file_of_clusters(_unused_ void **state)
+static void test_the_file_of_clusters(void **)
 {
     static const struct {
         const char *file, *nodes, *reason;
@@ -204,7 +203,7 @@ static void test_the_file_of_clusters(_unused_ void **state)
     assert_string_equal(clusters_file_path(), "/etc/clusport/clusters");
 }
 
-static void test_the_first_attempt_needs_few_lookups(_unused_ void **state)
+static void test_the_first_attempt_needs_few_lookups(void **)
 {
     static const struct {
         const char *name, *file, *asked, *addresses, *reason;
@@ -246,7 +245,7 @@ static void expect_lookups(struct remote_cluster *c, int64_t later_ms, struct ad
     assert_string_equal(asked, names);
 }
 
-static void test_names_are_looked_up_again_after_ten_seconds(_unused_ void **state)
+static void test_names_are_looked_up_again_after_ten_seconds(void **)
 {
     _cleanup_(address_list_fini) struct address_list l = {0}, both = {0};
     struct remote_cluster *c = create_cluster("shop:7", "shop node1 node2");
@@ -275,7 +274,7 @@ static void test_names_are_looked_up_again_after_ten_seconds(_unused_ void **sta
     remote_cluster_destroy(c);
 }
 
-static void test_each_learned_node_proves_the_right_name(_unused_ void **state)
+static void test_each_learned_node_proves_the_right_name(void **)
 {
     static const struct {
         const char *name, *told, *addresses, *names;
@@ -304,7 +303,7 @@ static void test_each_learned_node_proves_the_right_name(_unused_ void **state)
     }
 }
 
-static void test_programs_turn_to_each_other_node(_unused_ void **state)
+static void test_programs_turn_to_each_other_node(void **)
 {
     _cleanup_(address_list_fini) struct address_list l = {0}, orders = {0};
     struct remote_cluster *c = create_cluster("shop", "");
@@ -328,7 +327,7 @@ static void test_programs_turn_to_each_other_node(_unused_ void **state)
     remote_cluster_destroy(c);
 }
 
-static void test_a_login_needs_four_descriptors(_unused_ void **state)
+static void test_a_login_needs_four_descriptors(void **)
 {
     struct rlimit limit;
     int fds[4];

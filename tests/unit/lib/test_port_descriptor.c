@@ -26,18 +26,18 @@ static atomic_bool is_ready, takes_signals;
 static void (*after_round)(void); /* runs once, after the thread has checked all ports */
 static sem_t round_is_over;
 
-struct feed *session_mapped_feed(_unused_ struct session *s, uint64_t *ret_generation)
+struct feed *session_mapped_feed(struct session *, uint64_t *ret_generation)
 {
     *ret_generation = 1;
     return feed_ref(feed);
 }
 
-bool notify_port_ready_locked(_unused_ struct notify_port *p)
+bool notify_port_ready_locked(struct notify_port *)
 {
     return is_ready;
 }
 
-int64_t notify_lease_end_ns_locked(_unused_ const struct notify_port *p)
+int64_t notify_lease_end_ns_locked(const struct notify_port *)
 {
     return INT64_MAX;
 }
@@ -58,7 +58,7 @@ struct notify_port *notify_port_after(struct notify_port *previous)
     return NULL;
 }
 
-static int begin_test(_unused_ void **state)
+static int begin_test(void **)
 {
     descriptors_before = count_descriptors();
     is_ready = false;
@@ -68,7 +68,7 @@ static int begin_test(_unused_ void **state)
            feed_create_private(64u << 10, NULL, &writer, &feed);
 }
 
-static int end_test(_unused_ void **state)
+static int end_test(void **)
 {
     notify_event_thread_stop(&session);
     notify_event_close(port.event);
@@ -93,7 +93,7 @@ static bool is_readable(int fd, int wait_ms)
     return poll(&p, 1, wait_ms) == 1 && p.revents == POLLIN;
 }
 
-static void test_the_descriptor_follows_the_port(_unused_ void **state)
+static void test_the_descriptor_follows_the_port(void **)
 {
     is_ready = true;
     const int fd = descriptor_of_port();
@@ -108,7 +108,7 @@ static void test_the_descriptor_follows_the_port(_unused_ void **state)
     assert_int_equal(notify_event_get(&port, &(int){0}, NULL), ERR_INVALID_HANDLE);
 }
 
-static void test_a_closed_descriptor_is_replaced_by_a_readable_one(_unused_ void **state)
+static void test_a_closed_descriptor_is_replaced_by_a_readable_one(void **)
 {
     HANDLE first, second;
 
@@ -133,7 +133,7 @@ static void make_port_ready(void)
     notify_event_thread_look(&session);
 }
 
-static void test_a_change_just_before_the_thread_waits_is_noticed(_unused_ void **state)
+static void test_a_change_just_before_the_thread_waits_is_noticed(void **)
 {
     const int fd = descriptor_of_port();
     sigset_t blocked;
@@ -159,7 +159,7 @@ static void await_stop(void)
     }
 }
 
-static void test_a_stop_just_before_the_thread_waits_is_noticed(_unused_ void **state)
+static void test_a_stop_just_before_the_thread_waits_is_noticed(void **)
 {
     after_round = await_stop;
     assert_int_equal(notify_event_thread_start(&session), 0);
@@ -176,7 +176,7 @@ static void await_wait_of_thread(void)
     }
 }
 
-static void test_a_new_descriptor_wakes_the_thread(_unused_ void **state)
+static void test_a_new_descriptor_wakes_the_thread(void **)
 {
     bind_port();
     assert_int_equal(notify_event_thread_start(&session), 0);

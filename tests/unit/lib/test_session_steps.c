@@ -36,7 +36,7 @@ static void reset_script(void)
     unsetenv("CLUSPORT_CALL_TIMEOUT");
 }
 
-static int begin_test(_unused_ void **state)
+static int begin_test(void **)
 {
     clock_freeze_system(0, 0);
     reset_script();
@@ -44,7 +44,7 @@ static int begin_test(_unused_ void **state)
     return 0;
 }
 
-static int end_test(_unused_ void **state)
+static int end_test(void **)
 {
     session_unref(script.session);
     return script.clients == 0 && count_descriptors() == descriptors_before ? 0 : -1;
@@ -97,7 +97,7 @@ static void expect_attempts(struct session *s, const struct attempt *a)
     }
 }
 
-static void test_sockets_are_tried_from_the_last_good_one_on(_unused_ void **state)
+static void test_sockets_are_tried_from_the_last_good_one_on(void **)
 {
     static const struct attempt attempts[] = {
         {"-11", "a*2 b IsAway ", 0, "b"},
@@ -116,7 +116,7 @@ static void test_sockets_are_tried_from_the_last_good_one_on(_unused_ void **sta
     expect_attempts(open_session(NULL, "a:b:c"), attempts);
 }
 
-static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(_unused_ void **state)
+static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(void **)
 {
     static const struct attempt attempts[] = {
         {"-11", "a b IsAway learn ", 0, "b"},          {"111", "a IsAway learn ", 0, "a"},
@@ -135,7 +135,7 @@ static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(_un
     "clusportd runs release " release ", and this library needs " RELEASE_OLDEST                   \
     " or later; upgrade and restart clusportd on the node first"
 
-static void test_a_release_that_does_not_fit_gets_one_message(_unused_ void **state)
+static void test_a_release_that_does_not_fit_gets_one_message(void **)
 {
     static const struct attempt attempts[] = {
         {"o-", "a b*2 ", ERR_CLUSTER_OLD_VERSION, UPGRADE_SERVICE("1.6.0")},
@@ -155,7 +155,7 @@ static void test_a_release_that_does_not_fit_gets_one_message(_unused_ void **st
                {"1", "a ", ERR_CLUSTER_OLD_VERSION, UPGRADE_SERVICE("0.2.0 or older")}, {0}});
 }
 
-static void test_a_service_that_does_not_tell_its_history_is_not_used(_unused_ void **state)
+static void test_a_service_that_does_not_tell_its_history_is_not_used(void **)
 {
     struct session *s = open_session(NULL, "a");
     script.failure =
@@ -167,7 +167,7 @@ static void test_a_service_that_does_not_tell_its_history_is_not_used(_unused_ v
                     (struct attempt[]){{"1", "a ", ERR_IO_DEVICE, ""}, {"w", "a ", 0, "a"}, {0}});
 }
 
-static void test_another_history_must_be_alone_for_a_time(_unused_ void **state)
+static void test_another_history_must_be_alone_for_a_time(void **)
 {
     static const struct {
         const char *nodes;
@@ -193,7 +193,7 @@ static void test_another_history_must_be_alone_for_a_time(_unused_ void **state)
     assert_ptr_equal(session_history_of(s, 4), session_history(s));
 }
 
-static void test_a_call_leaves_a_node_without_quorum(_unused_ void **state)
+static void test_a_call_leaves_a_node_without_quorum(void **)
 {
     static const struct {
         const char *nodes;
@@ -224,7 +224,7 @@ static void test_a_call_leaves_a_node_without_quorum(_unused_ void **state)
     }
 }
 
-static void test_a_node_that_has_hung_is_tried_last(_unused_ void **state)
+static void test_a_node_that_has_hung_is_tried_last(void **)
 {
     struct session *s = open_session(NULL, "a:b");
     s->client->is_unresponsive = true;
@@ -256,7 +256,7 @@ static void start_latecomers(void)
 }
 
 /* A refusal that began before a thread's call may be out of date, so one of the threads tries again. */
-static void test_threads_share_the_result_of_an_attempt(_unused_ void **state)
+static void test_threads_share_the_result_of_an_attempt(void **)
 {
     static const struct attempt attempts[] = {
         {"t", "a ", ERR_TIMEOUT, ""}, {"d", "a*2 ", ERR_ACCESS_DENIED, ""}, {"1", "a ", 0, ""}};
@@ -275,7 +275,7 @@ static void test_threads_share_the_result_of_an_attempt(_unused_ void **state)
 
 /* ---- opening ---- */
 
-static void test_a_failed_open_names_the_likeliest_cause(_unused_ void **state)
+static void test_a_failed_open_names_the_likeliest_cause(void **)
 {
     static const struct {
         const char *name, *nodes, *addresses, *principal;
@@ -323,7 +323,7 @@ static bool shares_session(const char *name)
     return shares;
 }
 
-static void test_a_remote_session_is_shared_by_name_port_and_user(_unused_ void **state)
+static void test_a_remote_session_is_shared_by_name_port_and_user(void **)
 {
     open_session("far", "d");
     assert_true(shares_session("FAR:1"));
@@ -332,7 +332,7 @@ static void test_a_remote_session_is_shared_by_name_port_and_user(_unused_ void 
     assert_false(shares_session("far"));
 }
 
-static void test_a_new_handle_does_not_share_a_session_that_loses_its_service(_unused_ void **state)
+static void test_a_new_handle_does_not_share_a_session_that_loses_its_service(void **)
 {
     open_session(NULL, "a");
     script.failure =
@@ -359,7 +359,7 @@ static uint32_t call_operation(const struct rpc_op *op, bool once)
         &(struct session_call){.interface = &rpc_private, .op = op, .args = args, .once = once});
 }
 
-static void test_which_calls_are_repeated(_unused_ void **state)
+static void test_which_calls_are_repeated(void **)
 {
     const struct rpc_op *query = &private_op_Sync, *command = &private_op_Recover;
     const struct {
@@ -399,7 +399,7 @@ static void test_which_calls_are_repeated(_unused_ void **state)
     }
 }
 
-static void test_calls_wait_for_five_seconds_after_the_loss(_unused_ void **state)
+static void test_calls_wait_for_five_seconds_after_the_loss(void **)
 {
     struct session *s = open_session(NULL, "a");
     rpc_client_close(s->client);
@@ -423,7 +423,7 @@ static void test_calls_wait_for_five_seconds_after_the_loss(_unused_ void **stat
 typeof(pthread_cond_timedwait) __real_pthread_cond_timedwait;
 
 /* The other tests only note the pauses. By the wall clock, the end of each would be long past. */
-static void test_a_pause_lasts_until_its_monotonic_time(_unused_ void **state)
+static void test_a_pause_lasts_until_its_monotonic_time(void **)
 {
     struct session *s = open_session(NULL, "a");
     clock_thaw_system();
@@ -447,7 +447,7 @@ static void expect_feed(uint64_t generation, const char *steps)
     assert_int_equal(feed_has_quorum(feed), !script.lacks_quorum);
 }
 
-static void test_a_copy_catches_up(_unused_ void **state)
+static void test_a_copy_catches_up(void **)
 {
     struct session *s = open_session(NULL, "a");
     expect_feed(1, "OpenFeed FeedHead ");
@@ -470,7 +470,7 @@ static void test_a_copy_catches_up(_unused_ void **state)
     assert_int_equal(script.clients, 1);
 }
 
-static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
+static void test_the_feed_after_a_loss_at_each_step(void **)
 {
     static const struct {
         struct scripted_failure failure;
@@ -517,7 +517,7 @@ static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
     expect_transcript(steps, "");
 }
 
-static void test_the_follower_keeps_the_connection_only_after_a_passing_error(_unused_ void **state)
+static void test_the_follower_keeps_the_connection_only_after_a_passing_error(void **)
 {
     static const uint32_t errors[] = {ERR_IO_DEVICE, ERR_NOT_ENOUGH_MEMORY, ERR_ACCESS_DENIED};
     for (size_t i = 0; i < ARRAY_SIZE(errors); i++) {
@@ -557,7 +557,7 @@ static struct session *copy_half_of_a_transaction(void)
     return s;
 }
 
-static void test_the_rest_of_a_transaction_is_copied_once(_unused_ void **state)
+static void test_the_rest_of_a_transaction_is_copied_once(void **)
 {
     struct session *s = copy_half_of_a_transaction();
     script.follows = 1;
@@ -572,7 +572,7 @@ static void test_the_rest_of_a_transaction_is_copied_once(_unused_ void **state)
     assert_int_equal(cursor.revision, 18);
 }
 
-static void test_half_of_a_transaction_ends_with_its_connection(_unused_ void **state)
+static void test_half_of_a_transaction_ends_with_its_connection(void **)
 {
     for (int has_gap = 0; has_gap < 2; has_gap++) {
         struct session *s = copy_half_of_a_transaction();
@@ -587,7 +587,7 @@ static void test_half_of_a_transaction_ends_with_its_connection(_unused_ void **
     }
 }
 
-static void test_the_head_of_a_remote_cluster_needs_no_copy(_unused_ void **state)
+static void test_the_head_of_a_remote_cluster_needs_no_copy(void **)
 {
     for (int i = 0; i < 4; i++) {
         struct session *s = open_session(i < 2 ? "far" : NULL, "d");
@@ -602,13 +602,12 @@ static void test_the_head_of_a_remote_cluster_needs_no_copy(_unused_ void **stat
 
 /* ---- the session's threads ---- */
 
-static void on_read_done(struct session_read *r)
+static void on_read_done(struct session_read *)
 {
-    (void)r;
     sem_post(&thread_is_done);
 }
 
-static void test_reading_the_journal(_unused_ void **state)
+static void test_reading_the_journal(void **)
 {
     static const struct {
         enum failure_kind kind;
@@ -642,27 +641,24 @@ static void test_reading_the_journal(_unused_ void **state)
 
 static unsigned refused_connections, back_ms;
 
-static void on_lost(struct session *s)
+static void on_lost(struct session *)
 {
-    (void)s;
     transcript_add(&script.pauses, "lost");
 }
 
-static void on_given_up(struct session *s)
+static void on_given_up(struct session *)
 {
-    (void)s;
     transcript_add(&script.pauses, "given_up");
 }
 
-static bool on_back(struct session *s)
+static bool on_back(struct session *)
 {
-    (void)s;
     transcript_add(&script.pauses, "back");
     clock_skip_to_us(frozen_clock_us() + 1000ull * back_ms);
     return refused_connections++ >= 2;
 }
 
-static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
+static void test_the_watch_reports_a_long_loss_once(void **)
 {
     static const struct session_watch watch = {on_lost, on_given_up, on_back};
     static const struct {
@@ -692,7 +688,7 @@ static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
     }
 }
 
-static void test_ports_have_the_events_of_a_command_when_it_returns(_unused_ void **state)
+static void test_ports_have_the_events_of_a_command_when_it_returns(void **)
 {
     static const struct session_watch watch = {on_lost, on_given_up, on_back};
     struct session *s = open_session(NULL, "a");

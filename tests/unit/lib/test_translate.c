@@ -36,7 +36,7 @@ static void check_both_ways(enum shape shape, const void *wire, size_t wire_size
     check(translate_to_wire, shape, native, native_size, wire, wire_size);
 }
 
-static void texts_and_bytes(_unused_ void **state)
+static void texts_and_bytes(void **)
 {
     static const uint8_t wire_multi[] = {'x', 0, 0, 0, 'y', 0, 0, 0, 0, 0};
     static const WCHAR wide_multi[] = L"x\0y\0";
@@ -47,7 +47,7 @@ static void texts_and_bytes(_unused_ void **state)
 }
 
 #if __SIZEOF_WCHAR_T__ == 4
-static void bad_texts(_unused_ void **state)
+static void bad_texts(void **)
 {
     static const WCHAR beyond[] = {0x110000, 0}, surrogate[] = {0xd800, 0};
     assert_int_equal(result(translate_to_wire, SHAPE_TEXT, beyond, sizeof(beyond)), -EBADMSG);
@@ -97,7 +97,7 @@ static void expect_entry(const uint8_t **at, uint32_t syntax, const void *data, 
 
 #define expect_string_entry(at, syntax, string) expect_entry(at, syntax, string, sizeof(string))
 
-static void property_lists(_unused_ void **state)
+static void property_lists(void **)
 {
     _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
     make_list(&wire);
@@ -126,7 +126,7 @@ static void property_lists(_unused_ void **state)
     check(translate_to_wire, SHAPE_PROPERTIES, api.data, api.size, wire.data, wire.size);
 }
 
-static void formats_and_values(_unused_ void **state)
+static void formats_and_values(void **)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
@@ -150,7 +150,7 @@ static void formats_and_values(_unused_ void **state)
 
 #if __SIZEOF_WCHAR_T__ == 4
 /* Cut anywhere before its last end mark, a list is refused and nothing beyond it is read. */
-static void cut_lists(_unused_ void **state)
+static void cut_lists(void **)
 {
     _cleanup_(buffer_fini) struct buffer wire = {0}, api = {0};
     make_list(&wire);
@@ -166,7 +166,7 @@ static void cut_lists(_unused_ void **state)
 }
 #endif
 
-static void test_the_ends_of_the_surrogates(_unused_ void **state)
+static void test_the_ends_of_the_surrogates(void **)
 {
     static const uint16_t wire[] = {0xd7ff, 0xe000, 0xffff, 0xd800, 0xdc00, 0xdbff, 0xdfff};
     static const WCHAR native[] = L"\ud7ff\ue000\uffff\U00010000\U0010ffff";
@@ -191,7 +191,7 @@ static void test_the_ends_of_the_surrogates(_unused_ void **state)
     assert_int_equal(*(const WCHAR *)(const void *)out.data, sizeof(WCHAR) == 4 ? 0xfffd : 0xd800);
 }
 
-static void test_each_code_with_text_has_its_shape(_unused_ void **state)
+static void test_each_code_with_text_has_its_shape(void **)
 {
     static const struct {
         enum shape in, out;
@@ -265,7 +265,7 @@ static void append_array(struct buffer *wire, const char *text, size_t units)
     buffer_append_zero(wire, end - wire->size);
 }
 
-static void test_each_field_of_a_partition(_unused_ void **state)
+static void test_each_field_of_a_partition(void **)
 {
     static const DWORD syntaxes[] = {CLUSPROP_SYNTAX_PARTITION_INFO,
                                      CLUSPROP_SYNTAX_PARTITION_INFO_EX,

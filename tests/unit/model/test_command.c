@@ -28,9 +28,8 @@ static void assert_text(const char *a, const char *b)
         assert_string_equal(a, b);
 }
 
-static void a_command_comes_back_as_it_was(void **state)
+static void a_command_comes_back_as_it_was(void **)
 {
-    (void)state;
     for (enum command_kind kind = COMMAND_NONE + 1; kind < COMMAND_KIND_COUNT; kind++) {
         _cleanup_(buffer_fini) struct buffer b = {0};
         struct model_command in = full, out;
@@ -58,7 +57,7 @@ static void a_command_comes_back_as_it_was(void **state)
 }
 
 /* Older leaders know only the second name, and ignore the data of that command. */
-static void a_resource_with_properties_has_its_own_command(_unused_ void **state)
+static void a_resource_with_properties_has_its_own_command(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct model_command in = {.kind = COMMAND_CREATE_RESOURCE, .data = "list", .size = 4};
@@ -82,9 +81,8 @@ static void expect_refused(const struct buffer *b, const char *text, size_t at, 
     assert_int_equal(model_command_decode(b->data, b->size, &out), 0);
 }
 
-static void what_is_no_command_is_refused(void **state)
+static void what_is_no_command_is_refused(void **)
 {
-    (void)state;
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct model_command out;
     assert_int_equal(model_command_encode(&full, &b), 0);
@@ -98,9 +96,8 @@ static void what_is_no_command_is_refused(void **state)
     assert_int_equal(model_command_decode(b.data, b.size, &out), -EBADMSG);
 }
 
-static void a_command_has_a_largest_size(void **state)
+static void a_command_has_a_largest_size(void **)
 {
-    (void)state;
     _cleanup_(buffer_fini) struct buffer b = {0}, data = {0};
     struct model_command in = full;
     assert_int_equal(buffer_append_zero(&data, CHANGE_MAX_SIZE), 0);
@@ -110,9 +107,8 @@ static void a_command_has_a_largest_size(void **state)
     assert_int_equal(b.size, 0);
 }
 
-static void test_a_command_has_a_known_type_and_reason(void **state)
+static void test_a_command_has_a_known_type_and_reason(void **)
 {
-    (void)state;
     for (unsigned wrong = 0; wrong < 3; wrong++) {
         struct model_command in = {.kind = COMMAND_DELETE_GROUP,
                                    .object_type = OBJECT_QUORUM + (wrong == 1),

@@ -167,9 +167,8 @@ static void test_a_group_of_an_older_version_knows_its_last_owner(void **state)
     assert_int_equal(model_group(f->m, "web")->last_owner, 1);
 }
 
-static void test_rows_of_the_first_version_are_loaded(void **state)
+static void test_rows_of_the_first_version_are_loaded(void **)
 {
-    (void)state;
     static const struct {
         enum object_type type;
         const char *key, *json;

@@ -227,9 +227,8 @@ static void one_history(void)
     fixture_fini(&f);
 }
 
-static void a_model_follows_another_one(void **state)
+static void a_model_follows_another_one(void **)
 {
-    (void)state;
     uint64_t first = test_seed(1);
     uint64_t count = test_rounds(300, 30000);
     for (present_seed = first; present_seed < first + count; present_seed++)
@@ -237,9 +236,8 @@ static void a_model_follows_another_one(void **state)
     present_seed = 0;
 }
 
-static int print_the_seed(void **state)
+static int print_the_seed(void **)
 {
-    (void)state;
     if (present_seed != 0)
         fprintf(stderr, "repeat with CLUSPORT_ROUNDS=1 CLUSPORT_SEED=%llu\n",
                 (unsigned long long)present_seed);

@@ -6,7 +6,7 @@
 #include "support/test.h"
 
 /* A text that jansson writes is read as the same tree. */
-static void what_is_written_is_read(void **state)
+static void what_is_written_is_read(void **)
 {
     static const char *const texts[] = {
         "{}",
@@ -16,7 +16,6 @@ static void what_is_written_is_read(void **state)
         "[\"\\\"\\\\\\/\\b\\f\\n\\r\\t\\u0041\\u00e4\\u20AC\\ud83d\\ude00\x7f\"]",
         "[1.5,-2e3,0.25E-2,-0]",
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         json_auto_t *ours = NULL, *theirs = json_loads(texts[i], 0, NULL);
         assert_int_equal(json_text_parse(texts[i], strlen(texts[i]), NULL, &ours), 0);
@@ -26,10 +25,9 @@ static void what_is_written_is_read(void **state)
 }
 
 /* Only brackets within each other are limited. */
-static void a_list_can_have_many_lists(void **state)
+static void a_list_can_have_many_lists(void **)
 {
     json_auto_t *lists = json_array(), *ours = NULL;
-    (void)state;
     for (int i = 0; i < 1000; i++)
         json_array_append_new(lists, i % 2 ? json_array() : json_object());
     _cleanup_free_ char *text = json_dumps(lists, 0);
@@ -39,9 +37,8 @@ static void a_list_can_have_many_lists(void **state)
 }
 
 /* As some editors save it. */
-static void a_name_outlasts_a_long_value(void **state)
+static void a_name_outlasts_a_long_value(void **)
 {
-    (void)state;
     char text[8192];
     snprintf(text, sizeof(text), "{\"outer\":{\"inner\":\"%08000d\"},\"next\":\"\"}", 0);
     json_auto_t *ours = NULL, *theirs = json_loads(text, 0, NULL);
@@ -49,16 +46,15 @@ static void a_name_outlasts_a_long_value(void **state)
     assert_true(json_equal(ours, theirs));
 }
 
-static void a_byte_order_mark_is_no_text(void **state)
+static void a_byte_order_mark_is_no_text(void **)
 {
     static const char text[] = "{\"a\":1}";
     json_auto_t *ours = NULL;
-    (void)state;
     assert_int_equal(json_text_parse(text, sizeof(text) - 1, NULL, &ours), 0);
     assert_int_equal(json_integer_value(json_object_get(ours, "a")), 1);
 }
 
-static void what_is_wrong_is_named_with_its_line(void **state)
+static void what_is_wrong_is_named_with_its_line(void **)
 {
     static const char *const wrong[] = {"1",
                                         "[1,]",
@@ -78,7 +74,6 @@ static void what_is_wrong_is_named_with_its_line(void **state)
                                         "[1e999]"};
     struct json_text_error error = {0};
     json_t *none = NULL;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(wrong); i++)
         if (json_text_parse(wrong[i], strlen(wrong[i]), &error, &none) != -EBADMSG ||
             error.line != 1 || !error.reason[0])
@@ -105,7 +100,7 @@ static const char *refusal(const char *text, size_t size)
     return error.reason;
 }
 
-static void test_each_mistake_has_its_reason(void **state)
+static void test_each_mistake_has_its_reason(void **)
 {
     static const char escape[] = "invalid escape sequence";
     static const char *const cases[][2] = {
@@ -130,7 +125,6 @@ static void test_each_mistake_has_its_reason(void **state)
          "a number is malformed or too large"},
     };
     char nested[2 * 101];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         errno = ERANGE;
         assert_string_equal(refusal(cases[i][0], strlen(cases[i][0])), cases[i][1]);
@@ -143,13 +137,12 @@ static void test_each_mistake_has_its_reason(void **state)
     assert_string_equal(refusal(nested + 1, sizeof(nested) - 2), "");
 }
 
-static void test_a_file_has_comments_and_lines(void **state)
+static void test_a_file_has_comments_and_lines(void **)
 {
     _cleanup_(json_text_lines_fini) struct json_text_lines lines = {0};
     _cleanup_close_ int fd = memfd_create("json", MFD_CLOEXEC);
     json_auto_t *root = NULL;
     char path[32];
-    (void)state;
     dprintf(fd, "// %9000s\n{ // old Mac\r\"a\": [1,],\n\n\"b\": {\"c\": 1,\n\"d\": 2,},\n}//",
             "long");
     snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);

@@ -149,11 +149,10 @@ static int read_everything(const struct model *m, struct buffer *out)
     return r;
 }
 
-static void test_each_allocation_may_fail(void **state)
+static void test_each_allocation_may_fail(void **)
 {
     _cleanup_(fixture_fini) struct fixture f;
     _cleanup_(buffer_fini) struct buffer usual = {0};
-    (void)state;
     fixture_init(&f);
     f.step = step_without_memory;
     fixture_form(&f);

@@ -191,9 +191,8 @@ static void a_resource_that_waits_says_for_what(void **state)
 }
 
 /* The values that a type has marked as secret, whatever their format. */
-static void secrets_are_blank(void **state)
+static void secrets_are_blank(void **)
 {
-    (void)state;
     const struct object node = {.type = OBJECT_NODE};
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};

@@ -372,9 +372,8 @@ static void test_an_interface_belongs_to_the_node_that_reports_it(void **state)
     assert_null(model_netinterface(f->m, "I"));
 }
 
-static void test_a_cluster_is_formed(void **state)
+static void test_a_cluster_is_formed(void **)
 {
-    (void)state;
     for (uint32_t is_mirror = 0; is_mirror <= 1; is_mirror++) {
         _cleanup_(fixture_fini) struct fixture f;
         fixture_init(&f);

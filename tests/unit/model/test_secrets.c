@@ -5,7 +5,7 @@
 #include "support/test.h"
 
 /* Which parts of a message are hidden because a resource has a secret. */
-static void test_only_the_secret_is_hidden(void **state)
+static void test_only_the_secret_is_hidden(void **)
 {
     static const struct {
         const char *secret, *text, *shown;
@@ -29,7 +29,6 @@ static void test_only_the_secret_is_hidden(void **state)
         {"ab", "ab 'ab\" 'ab' x=ab", "ab 'ab\" '**' x=**"},
         {"", "nothing", "nothing"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char text[64];
         snprintf(text, sizeof(text), "%s", cases[i].text);
@@ -41,16 +40,15 @@ static void test_only_the_secret_is_hidden(void **state)
     assert_string_equal(assigned, "=a");
 }
 
-static void test_a_secret_that_pacemaker_has_cut(void **state)
+static void test_a_secret_that_pacemaker_has_cut(void **)
 {
     char text[256];
-    (void)state;
     snprintf(text, sizeof(text), "%120sopen-ses (exit code 1)", "");
     secret_hide(text, "open-sesame");
     assert_string_equal(text + 120, "*** (exit code 1)");
 }
 
-static void test_passwords_inside_values(void **state)
+static void test_passwords_inside_values(void **)
 {
     static const struct {
         const char *value, *shown;
@@ -71,7 +69,6 @@ static void test_passwords_inside_values(void **state)
         {"secret=sesame,secretfile=/a,credentials=/b", "secret=***,secretfile=/a,credentials=/b"},
         {"=,password=,passive=1,pass=sesame", "=,password=,passive=1,pass=***"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char value[64], text[] = "user sesame is refused";
         snprintf(value, sizeof(value), "%s", cases[i].value);
@@ -84,7 +81,7 @@ static void test_passwords_inside_values(void **state)
     }
 }
 
-static void test_urls_without_a_secret(void **state)
+static void test_urls_without_a_secret(void **)
 {
     static const char *const values[] = {"ssh://git@host/a",
                                          "git+ssh://git@host:team/a.git@v1",
@@ -95,13 +92,12 @@ static void test_urls_without_a_secret(void **state)
                                          "udp://@239.0.0.1:1234",
                                          "http://[::1]:80/@a",
                                          "s,://[^@]*@,://***@,"};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(values); i++)
         if (secret_is_in_value(values[i]))
             fail_msg("%s", values[i]);
 }
 
-static void test_passwords_that_are_not_configured(void **state)
+static void test_passwords_that_are_not_configured(void **)
 {
     static const struct {
         int indent;
@@ -119,7 +115,6 @@ static void test_passwords_that_are_not_configured(void **state)
         {110, "a://b:80", "a://b:80"},
         {110, "docker://nginx:latest", "docker://nginx:latest"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         char text[256];
         snprintf(text, sizeof(text), "%*s%s", cases[i].indent, "", cases[i].text);
@@ -130,13 +125,12 @@ static void test_passwords_that_are_not_configured(void **state)
     }
 }
 
-static void test_passwords_inside_a_list(void **state)
+static void test_passwords_inside_a_list(void **)
 {
     static const char shown[] = "pass=***\0ro\0token=***";
     char data[] = "pass=sesame\0ro\0token=barley";
     struct property p = {
         .name = "Options", .format = PROPERTY_MULTI_SZ, .data = data, .size = sizeof(data)};
-    (void)state;
     model_blank_secrets(&(struct object){.type = OBJECT_GROUP},
                         &(struct property_table){.items = &p, .count = 1});
     assert_int_equal(p.size, sizeof(shown));
@@ -144,7 +138,7 @@ static void test_passwords_inside_a_list(void **state)
 }
 
 /* A program that may only read does not see these properties. */
-static void test_which_properties_are_secret(void **state)
+static void test_which_properties_are_secret(void **)
 {
     struct resource_type type = {0};
     const struct resource resource = {.o.type = OBJECT_RESOURCE, .resource_type = &type};
@@ -160,14 +154,13 @@ static void test_which_properties_are_secret(void **state)
         {"my_secret_of", true, true},  {"", false, false},
         {"compassion", false, false},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         assert_int_equal(model_is_secret(&resource.o, cases[i].name), cases[i].of_resource);
         assert_int_equal(model_is_secret(&node, cases[i].name), cases[i].of_node);
     }
 }
 
-static void test_each_word_for_a_secret(void **state)
+static void test_each_word_for_a_secret(void **)
 {
     static const char *const secret[] = {
         "aPasswordB", "a_passwd_b",   "aPassPhrase2",   "PassCode2",       "credentials",
@@ -176,7 +169,6 @@ static void test_each_word_for_a_secret(void **state)
     static const char *const plain[] = {"passw0rd", "passive", "secre",          "key",
                                         "tokens",   "private", "community_file", NULL};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(secret); i++)
         if (!name_is_secret(secret[i]))
             fail_msg("%s", secret[i]);

@@ -17,13 +17,12 @@ static json_t *parse(const char *text)
     return j;
 }
 
-static void on_mistake(void *context, unsigned line, const char *text)
+static void on_mistake(void *context, unsigned, const char *text)
 {
-    (void)line;
     buffer_printf(context, "%s\n", text);
 }
 
-static void each_mistake_is_explained(void **state)
+static void each_mistake_is_explained(void **)
 {
     static const struct {
         const char *definition, *said;
@@ -68,7 +67,6 @@ static void each_mistake_is_explained(void **state)
         {"{\"properties\":[{\"name\":\"P\",\"format\":\"sz\"},{\"name\":\"p\",\"format\":\"sz\"}]}",
          "the property \"p\" occurs twice\n"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(buffer_fini) struct buffer said = {0};
         const struct json_text_lines none = {0};
@@ -80,7 +78,7 @@ static void each_mistake_is_explained(void **state)
 }
 
 /* In doubt a value is secret, and a word may be the name of a property. */
-static void misspelt_secrets_are_secret(void **state)
+static void misspelt_secrets_are_secret(void **)
 {
     static const struct {
         const char *definition, *names;
@@ -105,7 +103,6 @@ static void misspelt_secrets_are_secret(void **state)
          "{\"name\":\"Password\",\"parameter\":\"door\"}]}",
          "door,A,"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(buffer_fini) struct buffer found = {0};
         json_auto_t *j = parse(cases[i].definition);
@@ -117,7 +114,7 @@ static void misspelt_secrets_are_secret(void **state)
     }
 }
 
-static void clear_mistakes_are_corrected(void **state)
+static void clear_mistakes_are_corrected(void **)
 {
     static const char *const cases[][2] = {
         {"{\"NAME\":\"A\",\"Check_Level\":\"10\"}", "{\"name\":\"A\",\"check_level\":10}"},
@@ -143,7 +140,6 @@ static void clear_mistakes_are_corrected(void **state)
         {PROPERTY("sz", "null"), PROPERTY("sz", "\"\"")},
         {PROPERTY("sz", "1.10"), PROPERTY("sz", "1.10")},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         json_auto_t *j = parse(cases[i][0]), *wanted = parse(cases[i][1]);
         assert_int_equal(type_format_correct(j), 0);

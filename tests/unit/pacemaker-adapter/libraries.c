@@ -59,9 +59,8 @@ gint64 g_get_real_time(void)
     return (EPOCH_SECONDS * INT64_C(1000) + elapsed_ms) * 1000;
 }
 
-time_t time(time_t *ret)
+time_t time(time_t *)
 {
-    (void)ret;
     return (time_t)(EPOCH_SECONDS + elapsed_ms / 1000);
 }
 
@@ -181,29 +180,25 @@ static xmlDoc *parse_xml(const char *text)
     return text ? xmlReadMemory(text, (int)strlen(text), NULL, NULL, 0) : NULL;
 }
 
-static int cib_signon(cib_t *cib, const char *name, enum cib_conn_type type)
+static int cib_signon(cib_t *, const char *name, enum cib_conn_type type)
 {
-    (void)cib;
     PRE(type == cib_command);
     return CALL_INT("[s, s]", "cib_connect", name);
 }
 
-static int cib_signoff(cib_t *cib)
+static int cib_signoff(cib_t *)
 {
-    (void)cib;
     return CALL_INT("[s]", "cib_disconnect");
 }
 
-static int cib_set_lost(cib_t *cib, void (*lost)(gpointer data))
+static int cib_set_lost(cib_t *, void (*lost)(gpointer data))
 {
-    (void)cib;
     cib_client.lost = lost;
     return 0;
 }
 
-static int cib_subscribe(cib_t *cib, const char *event, void (*patch)(const char *, xmlNode *))
+static int cib_subscribe(cib_t *, const char *event, void (*patch)(const char *, xmlNode *))
 {
-    (void)cib;
     PRE(strcmp(event, "cib_diff_notify") == 0);
     cib_client.patch = patch;
     return CALL_INT("[s]", "cib_subscribe");
@@ -225,10 +220,9 @@ static int cib_read(cib_t *cib, const char *section, xmlNode **ret, int options)
     return 0;
 }
 
-static int cib_modify(cib_t *cib, const char *section, xmlNode *data, int options)
+static int cib_modify(cib_t *, const char *section, xmlNode *data, int options)
 {
     xmlChar *text;
-    (void)cib;
     xmlDocDumpMemory(data->doc, &text, &(int){0});
     const int r = CALL_INT("[s, s, s, b, b]", "cib_modify", section, text, options & cib_xpath,
                            options & cib_can_create);
@@ -236,17 +230,14 @@ static int cib_modify(cib_t *cib, const char *section, xmlNode *data, int option
     return r;
 }
 
-static int cib_remove(cib_t *cib, const char *section, xmlNode *data, int options)
+static int cib_remove(cib_t *, const char *section, xmlNode *, int options)
 {
-    (void)cib, (void)data;
     return CALL_INT("[s, s, b]", "cib_remove", section, options == (cib_xpath | cib_multiple));
 }
 
-static gboolean cib_await(cib_t *cib, int number, int timeout, gboolean only_success, void *data,
-                          const char *name,
-                          void (*function)(xmlNode *, int, int, xmlNode *, void *))
+static gboolean cib_await(cib_t *, int number, int timeout, gboolean only_success, void *data,
+                          const char *, void (*function)(xmlNode *, int, int, xmlNode *, void *))
 {
-    (void)cib, (void)name;
     PRE(!only_success && timeout >= 10 && timeout <= 60);
     cib_client.results[number % 16].function = function;
     cib_client.results[number % 16].data = data;
@@ -296,24 +287,21 @@ static void (*fencer_event)(stonith_t *, stonith_event_t *);
 static void (*fencer_lost)(stonith_t *, stonith_event_t *);
 static void (*fencer_history_changed)(stonith_t *, stonith_event_t *);
 
-static int fencer_connect(stonith_t *api, const char *name, int *fd)
+static int fencer_connect(stonith_t *, const char *, int *)
 {
-    (void)api, (void)name, (void)fd;
     return CALL_INT("[s]", "fencer_connect");
 }
 
-static int fencer_disconnect(stonith_t *api)
+static int fencer_disconnect(stonith_t *)
 {
-    (void)api;
     return CALL_INT("[s]", "fencer_disconnect");
 }
 
 /* Like the library, this tells a new fencer only about registrations that it does not remember. */
-static int fencer_subscribe(stonith_t *api, const char *event,
+static int fencer_subscribe(stonith_t *, const char *event,
                             void (*function)(stonith_t *, stonith_event_t *))
 {
     const bool is_fence = strcmp(event, "st_notify_fence") == 0;
-    (void)api;
     if (strcmp(event, "st_notify_history") == 0) {
         fencer_history_changed = function;
         return 0;
@@ -325,18 +313,16 @@ static int fencer_subscribe(stonith_t *api, const char *event,
     return 0;
 }
 
-static int fencer_unsubscribe(stonith_t *api, const char *event)
+static int fencer_unsubscribe(stonith_t *, const char *)
 {
-    (void)api, (void)event;
     fencer_event = fencer_lost = NULL;
     return 0;
 }
 
-static int fencer_history(stonith_t *api, int options, const char *node, stonith_history_t **ret,
+static int fencer_history(stonith_t *, int options, const char *node, stonith_history_t **ret,
                           int timeout)
 {
     const json_t *states = call_stage("[s, s?]", "fencer_history", node);
-    (void)api;
     PRE(options == st_opt_sync_call && timeout >= 1 && timeout <= 10);
     for (size_t i = 0; i < json_array_size(states); i++, ret = &(*ret)->next) {
         /* The history of all nodes has objects in place of states. */
@@ -357,11 +343,10 @@ static int fencer_history(stonith_t *api, int options, const char *node, stonith
     return json_is_array(states) ? 0 : -ETIME;
 }
 
-static int fencer_metadata(stonith_t *api, int options, const char *agent, const char *space,
-                           char **ret, int timeout)
+static int fencer_metadata(stonith_t *, int options, const char *agent, const char *, char **ret,
+                           int timeout)
 {
     const char *text = json_string_value(call_stage("[s, s]", "fencer_metadata", agent));
-    (void)api, (void)space;
     PRE(options == st_opt_sync_call && timeout >= 2 && timeout <= 10);
     *ret = text ? strdup(text) : NULL;
     return text ? 0 : -ENOENT;
@@ -404,21 +389,18 @@ static void deliver_to_fencer(const char *kind, const json_t *e)
 
 static lrmd_event_callback executor_event;
 
-static int executor_connect(lrmd_t *api, const char *name, int *fd)
+static int executor_connect(lrmd_t *, const char *, int *)
 {
-    (void)api, (void)name, (void)fd;
     return CALL_INT("[s]", "executor_connect");
 }
 
-static int executor_disconnect(lrmd_t *api)
+static int executor_disconnect(lrmd_t *)
 {
-    (void)api;
     return CALL_INT("[s]", "executor_disconnect");
 }
 
-static void executor_subscribe(lrmd_t *api, lrmd_event_callback function)
+static void executor_subscribe(lrmd_t *, lrmd_event_callback function)
 {
-    (void)api;
     executor_event = function;
 }
 
@@ -453,18 +435,16 @@ static void deliver_to_executor(const char *kind, const json_t *e)
 
 /* ---- events ---- */
 
-static gboolean say_idle(gpointer unused)
+static gboolean say_idle(gpointer)
 {
-    (void)unused;
     call_stage("[s]", "idle");
     return G_SOURCE_REMOVE;
 }
 
-static gboolean deliver_event(int fd, GIOCondition condition, gpointer unused)
+static gboolean deliver_event(int fd, GIOCondition condition, gpointer)
 {
     json_auto_t *e = json_loadf(events, JSON_DISABLE_EOF_CHECK, NULL);
     const char *to = json_text_field(e, "to"), *kind = json_text_field(e, "kind");
-    (void)fd, (void)condition, (void)unused;
     if (!e)
         return G_SOURCE_REMOVE;
     elapsed_ms += int_field(e, "ms");

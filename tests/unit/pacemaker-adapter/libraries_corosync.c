@@ -108,17 +108,15 @@ cs_error_t cmap_iter_init(cmap_handle_t map, const char *prefix, cmap_iter_handl
     return open_handle(ret, ITERATOR);
 }
 
-cs_error_t cmap_iter_next(cmap_handle_t map, cmap_iter_handle_t i, char key[], size_t *size,
-                          cmap_value_types_t *type)
+cs_error_t cmap_iter_next(cmap_handle_t, cmap_iter_handle_t, char key[], size_t *,
+                          cmap_value_types_t *)
 {
     const char *next = json_string_value(call_stage("[s]", "corosync_next"));
-    (void)map, (void)i, (void)size, (void)type;
     return next && g_strlcpy(key, next, CMAP_KEYNAME_MAXLEN) ? CS_OK : CS_ERR_NO_SECTIONS;
 }
 
-cs_error_t cmap_iter_finalize(cmap_handle_t map, cmap_iter_handle_t i)
+cs_error_t cmap_iter_finalize(cmap_handle_t, cmap_iter_handle_t i)
 {
-    (void)map;
     return close_handle(i);
 }
 
@@ -164,9 +162,8 @@ cs_error_t cmap_dispatch(cmap_handle_t map, cs_dispatch_flags_t flags)
 }
 
 cs_error_t quorum_model_initialize(quorum_handle_t *ret, quorum_model_t model,
-                                   quorum_model_data_t *data, uint32_t *type, void *context)
+                                   quorum_model_data_t *data, uint32_t *, void *context)
 {
-    (void)type;
     PRE(model == QUORUM_MODEL_V1);
     corosync.model = *(quorum_model_v1_data_t *)data;
     corosync.context = context;
@@ -190,9 +187,8 @@ cs_error_t quorum_trackstart(quorum_handle_t handle, unsigned flags)
     return CS_OK;
 }
 
-cs_error_t quorum_context_get(quorum_handle_t handle, const void **ret)
+cs_error_t quorum_context_get(quorum_handle_t, const void **ret)
 {
-    (void)handle;
     *ret = corosync.context;
     return CS_OK;
 }
@@ -216,10 +212,8 @@ cs_error_t quorum_dispatch(quorum_handle_t handle, cs_dispatch_flags_t flags)
     return CS_OK;
 }
 
-cs_error_t corosync_cfg_initialize(corosync_cfg_handle_t *ret,
-                                   const corosync_cfg_callbacks_t *callbacks)
+cs_error_t corosync_cfg_initialize(corosync_cfg_handle_t *ret, const corosync_cfg_callbacks_t *)
 {
-    (void)callbacks;
     return open_handle(ret, ADDRESSES);
 }
 
@@ -235,11 +229,10 @@ static struct sockaddr_in6 parse_test_address(const char *text)
     return address;
 }
 
-cs_error_t corosync_cfg_get_node_addrs(corosync_cfg_handle_t cfg, unsigned node, size_t room,
+cs_error_t corosync_cfg_get_node_addrs(corosync_cfg_handle_t, unsigned node, size_t room,
                                        int *ret_count, corosync_cfg_node_address_t *ret)
 {
     const json_t *all = call_stage("[s, i]", "corosync_addresses", (int)node);
-    (void)cfg;
     *ret_count = (int)MIN(json_array_size(all), room);
     for (int i = 0; i < *ret_count; i++) {
         const struct sockaddr_in6 address =
@@ -270,9 +263,8 @@ __attribute__((constructor)) static void create_corosync_pipes(void)
 }
 
 /* This keeps the forecast's worker from starting: it would ask the machine's own Corosync for the votes. */
-int socketpair(int domain, int type, int protocol, int ends[2])
+int socketpair(int, int, int, int[2])
 {
-    (void)domain, (void)type, (void)protocol, (void)ends;
     errno = EMFILE;
     return -1;
 }

@@ -43,9 +43,8 @@ static json_t *announce(size_t version, const char *program, int epoch_before, i
     return author;
 }
 
-static void test_a_change_has_an_author(void **state)
+static void test_a_change_has_an_author(void **)
 {
-    (void)state;
     for (size_t version = 0; version < ARRAY_SIZE(announcements); version++) {
         json_auto_t *author = announce(version, "crm_resource", 6, 7);
         assert_string_equal(json_text_field(author, "node"), "node1");
@@ -54,15 +53,14 @@ static void test_a_change_has_an_author(void **state)
 }
 
 /* Pacemaker's response to a change can be announced before the change is reported. */
-static void test_operations_have_none(void **state)
+static void test_operations_have_none(void **)
 {
-    (void)state;
     for (size_t version = 0; version < ARRAY_SIZE(announcements); version++)
         assert_null(announce(version, "pacemaker-controld", 7, 7));
 }
 
 /* After a lost announcement only the attributes of <cib> are left. */
-static void test_a_cib_names_the_last_author(void **state)
+static void test_a_cib_names_the_last_author(void **)
 {
     static const struct {
         const char *cib, *program;
@@ -70,7 +68,6 @@ static void test_a_cib_names_the_last_author(void **state)
         {"<cib update-origin='node1' update-client='cibadmin' update-user='root'/>", "cibadmin"},
         {"<cib update-origin='node1' update-client='root' update-user='root'/>", ""},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cibs); i++) {
         xmlDoc *d = parse(cibs[i].cib);
         json_t *author = author_of_cib(xmlDocGetRootElement(d));

@@ -2,7 +2,7 @@
 #include "pacemaker-adapter/cib/record.h"
 #include "support/test.h"
 
-static void a_key_is_read_as_far_as_it_goes(_unused_ void **state)
+static void a_key_is_read_as_far_as_it_goes(void **)
 {
     static const struct {
         const char *key, *numbers, *fields;

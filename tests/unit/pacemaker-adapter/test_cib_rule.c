@@ -96,9 +96,8 @@ static void check(const char *rule, const char *now, bool holds, const char *cha
     xmlFreeDoc(doc);
 }
 
-static void a_date_holds_until_it_changes(void **state)
+static void a_date_holds_until_it_changes(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(dates); i++) {
         _cleanup_free_ char *rule =
             text_format("<rule><date_expression %s/></rule>", dates[i].expression);
@@ -113,7 +112,7 @@ static void a_date_holds_until_it_changes(void **state)
 }
 
 /* By the calendar, in the zone of its start. */
-static void a_duration_ends(void **state)
+static void a_duration_ends(void **)
 {
     static const struct {
         const char *zone, *range, *duration, *now, *changes;
@@ -130,7 +129,6 @@ static void a_duration_ends(void **state)
         {"UTC0", "start='2026-01-01Z' end='2026-01-02Z'", "days='5'", "2026-01-01 00:00:00",
          "2026-01-02 00:00:01"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_free_ char *rule = text_format("<rule><date_expression operation='in_range' "
                                                 "%s><duration %s/></date_expression></rule>",
@@ -141,7 +139,7 @@ static void a_duration_ends(void **state)
     }
 }
 
-static void values_are_read_as_pacemaker_reads_them(void **state)
+static void values_are_read_as_pacemaker_reads_them(void **)
 {
     static const struct {
         const char *text;
@@ -169,7 +167,6 @@ static void values_are_read_as_pacemaker_reads_them(void **state)
     static const char *const yes[] = {"TRUE", "on", "Yes", "y", "1"}, *const no[] = {"false", "0",
                                                                                      "off", "2",
                                                                                      ""};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(durations); i++)
         assert_int_equal(cib_duration_ms(durations[i].text), durations[i].ms);
     for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
@@ -179,12 +176,11 @@ static void values_are_read_as_pacemaker_reads_them(void **state)
 }
 
 /* The table of a large cluster needs more than one block of the arena. */
-static void a_table_keeps_the_first_value_of_each_key(void **state)
+static void a_table_keeps_the_first_value_of_each_key(void **)
 {
     static char owners[2], values[3000];
     struct cib_arena *memory = NULL;
     struct cib_table t = {.memory = &memory};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(values); i++) {
         const char *key = cib_format(&memory, "key%zu", i / 2);
         assert_int_equal(cib_put(&t, &owners[i % 2], key, &values[i]), 0);

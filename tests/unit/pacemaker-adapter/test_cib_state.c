@@ -123,9 +123,8 @@ static const struct cib_resource *find(const struct cluster_state *s, const char
     return NULL;
 }
 
-static void test_nodes(void **state)
+static void test_nodes(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(expected_nodes); i++) {
         _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib(expected_nodes[i].cib);
         const struct cib_node *n = NULL;
@@ -154,9 +153,8 @@ static char *text_of(const struct cib_resource *r)
     return text;
 }
 
-static void test_resources(void **state)
+static void test_resources(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(expected_resources); i++) {
         _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib(expected_resources[i].cib);
         const struct cib_resource *r = find(s, expected_resources[i].name);
@@ -174,10 +172,9 @@ static void test_resources(void **state)
     }
 }
 
-static void test_groups(void **state)
+static void test_groups(void **)
 {
     size_t i = 0;
-    (void)state;
     while (i < ARRAY_SIZE(expected_groups)) {
         _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib(expected_groups[i].cib);
         for (size_t k = 0; k < s->group_count; k++, i++) {
@@ -251,9 +248,8 @@ static void check_past(const struct past *p, const char *features)
         fail_msg("%s %s %s: %s in place of %s", p->history, on_fail, timeout, text, p->state);
 }
 
-static void test_histories(void **state)
+static void test_histories(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(histories); i++)
         check_past(&histories[i], "3.16.2");
 }
@@ -269,15 +265,14 @@ static enum cib_condition condition_of(const char *first, const char *second)
 }
 
 /* A start that failed on one node counts, also when another node is read after it. */
-static void test_a_failed_start_is_kept(void **state)
+static void test_a_failed_start_is_kept(void **)
 {
     const struct sample_cib cib = {.nodes = {{.r = "probe=7 start=1 stop=0"}, {.r = "probe=7"}}};
     _cleanup_(cib_state_destroyp) struct cluster_state *s = sample_cib_read(&cib);
-    (void)state;
     assert_int_equal(find(s, "r")->condition, CIB_FAILED);
 }
 
-static void test_a_group_sums_up_its_resources(void **state)
+static void test_a_group_sums_up_its_resources(void **)
 {
     static const char online[] = "probe=7 start=0", offline[] = "probe=7",
                       failed[] = "probe=7 start=0 monitor=7", pending[] = "probe=7 start=p";
@@ -291,7 +286,6 @@ static void test_a_group_sums_up_its_resources(void **state)
         {offline, pending, CIB_PENDING},      {failed, failed, CIB_FAILED},
         {failed, pending, CIB_PENDING},       {pending, pending, CIB_PENDING},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(pairs); i++) {
         assert_int_equal(condition_of(pairs[i].first, pairs[i].second), pairs[i].condition);
         assert_int_equal(condition_of(pairs[i].second, pairs[i].first), pairs[i].condition);
@@ -299,17 +293,16 @@ static void test_a_group_sums_up_its_resources(void **state)
 }
 
 /* Pacemaker 2.1.5 keeps a resource blocked after its failure has expired, later ones do not. */
-static void test_a_block_expires(void **state)
+static void test_a_block_expires(void **)
 {
     struct past p = {"probe=7 start=0 stop=4@90", "", "60s", false, "started unmanaged blocked"};
-    (void)state;
     check_past(&p, "3.16.2");
     p.state = "started";
     check_past(&p, "3.17.4");
 }
 
 /* A failed stop that names a reason blocks the resource if its node cannot be fenced. */
-static void test_who_can_fence(void **state)
+static void test_who_can_fence(void **)
 {
     static const struct {
         const char *options; /* names and values */
@@ -326,7 +319,6 @@ static void test_who_can_fence(void **state)
         {"have-watchdog=true no-quorum-policy=stop", false, false, true},
         {"have-watchdog=true no-quorum-policy=ignore", false, false, false},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(clusters); i++) {
         const struct sample_cib cib = {
             .lacks_quorum = !clusters[i].has_quorum,
@@ -342,12 +334,11 @@ static void test_who_can_fence(void **state)
 }
 
 /* Only a person can say that the agent is installed by now. */
-static void test_a_missing_agent_does_not_expire(void **state)
+static void test_a_missing_agent_does_not_expire(void **)
 {
     static const char missing[] =
         "<lrm_rsc_op id='r_last_0' operation='start' call-id='5' rc-code='5' "
         "op-status='%d' transition-key='1:1:0:u' last-rc-change='%d'/>";
-    (void)state;
     for (int status = 0; status <= 7; status += 7) {
         _cleanup_(buffer_fini) struct buffer cib = {0};
         _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
@@ -370,7 +361,7 @@ static void test_a_missing_agent_does_not_expire(void **state)
 
 /* A database without a primary is not online, unless the configuration asks for none. An instance that cannot start has
  * failed, although crm_mon shows it among the stopped ones. */
-static void test_a_clone_sums_up_its_instances(void **state)
+static void test_a_clone_sums_up_its_instances(void **)
 {
     static const char runs[] = "probe=7 start=0";
     static const struct {
@@ -389,7 +380,6 @@ static void test_a_clone_sums_up_its_instances(void **state)
         {PROMOTABLE "<nvpair name='target-role' value='Started'/>", runs, CIB_PARTIAL_ONLINE, true,
          2},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(clones); i++) {
         _cleanup_free_ char *clone = text_format(
             "<clone id='all'><meta_attributes id='m'>%s</meta_attributes>" RESOURCE_R "</clone>",
@@ -407,12 +397,11 @@ static void test_a_clone_sums_up_its_instances(void **state)
 }
 
 /* Nothing is there that the table does not have. */
-static void test_no_others(void **state)
+static void test_no_others(void **)
 {
     static const char *const cibs[] = {"group", "promotion", "bundle",    "failed",
                                        "nodes", "options",   "migration", "maintenance"};
     size_t count = 0;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cibs); i++) {
         _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib(cibs[i]);
         for (size_t k = 0; k < s->resource_count; k++)
@@ -422,14 +411,13 @@ static void test_no_others(void **state)
 }
 
 /* Both nodes have the history of the first. The owner must not change with the second promotion. */
-static void test_the_first_promoted_has_the_clone(void **state)
+static void test_the_first_promoted_has_the_clone(void **)
 {
     static const char begin[] = "<lrm_resource id=\"db", end[] = "</lrm_resource>";
     _cleanup_free_ char *text = read_file("promotion");
     _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
     const char *first = strstr(text, begin), *after = strstr(first, end);
     const char *second = strstr(after, begin);
-    (void)state;
     assert_non_null(second);
     _cleanup_free_ char *both = text_format("%.*s%.*s%s", (int)(second - text), text,
                                             (int)(after - first), first, strstr(second, end));
@@ -440,7 +428,7 @@ static void test_the_first_promoted_has_the_clone(void **state)
     assert_string_equal(s->groups[0].owner->name, "node1");
 }
 
-static void test_parts_of_a_bundle(void **state)
+static void test_parts_of_a_bundle(void **)
 {
     static const struct {
         const char *name;
@@ -449,7 +437,6 @@ static void test_parts_of_a_bundle(void **state)
                  {"mq-0", CIB_PART_CONNECTION},        {"mq-podman-1", CIB_PART_CONTAINER},
                  {"mq-ip-10.0.1.1", CIB_PART_ADDRESS}, {"mq-1", CIB_PART_CONNECTION}};
     size_t found = 0;
-    (void)state;
     _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib("bundle");
     for (size_t i = 0; i < s->resource_count; i++) {
         const struct cib_resource *r = &s->resources[i];
@@ -462,9 +449,8 @@ static void test_parts_of_a_bundle(void **state)
     assert_int_equal(found, ARRAY_SIZE(parts));
 }
 
-static void test_a_failure_has_a_reason(void **state)
+static void test_a_failure_has_a_reason(void **)
 {
-    (void)state;
     _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib("failed");
     const struct cib_resource *r = find(s, "crashed");
     assert_string_equal(r->failed_operation, "monitor");
@@ -481,9 +467,8 @@ static void set_zone(const char *zone)
 }
 
 /* "night" is not managed from 9 to 17 o'clock. */
-static void test_hours_are_local_time(void **state)
+static void test_hours_are_local_time(void **)
 {
-    (void)state;
     set_zone("ZONE+8"); /* where it is 14:13 */
     _cleanup_(cib_state_destroyp) struct cluster_state *s = read_cib("options");
     set_zone("UTC0");
@@ -492,13 +477,12 @@ static void test_hours_are_local_time(void **state)
 
 /* From Pacemaker 3 on, a clone with several instances on a node is globally unique unless it says otherwise. Such
  * instances are shown although they run nowhere. */
-static void test_a_numbered_clone_by_default(void **state)
+static void test_a_numbered_clone_by_default(void **)
 {
     static const struct {
         const char *features;
         size_t count;
     } clusters[] = {{"3.19.6", 0}, {"3.20.0", 2}, {"4.0.0", 2}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(clusters); i++) {
         const struct sample_cib cib = {
             .features = clusters[i].features,
@@ -511,7 +495,7 @@ static void test_a_numbered_clone_by_default(void **state)
     }
 }
 
-static void test_other_texts(void **state)
+static void test_other_texts(void **)
 {
     static const char *const texts[] = {
         "",
@@ -522,7 +506,6 @@ static void test_other_texts(void **state)
     };
     _cleanup_free_ char *whole = read_file("group");
     struct cluster_state *s = NULL;
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
         assert_int_equal(cib_state_read(texts[i], strlen(texts[i]), NOW, &s), -EBADMSG);
     for (size_t size = 0; size < strlen(whole) - 2; size += 97)

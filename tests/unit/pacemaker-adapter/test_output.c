@@ -12,11 +12,10 @@ static void on_drained(void *context)
 }
 
 /* The service is slow twice: each time it gets all lines in order, and the adapter learns that it has caught up. */
-static void every_line_arrives(void **state)
+static void every_line_arrives(void **)
 {
     int ends[2], drained = 0, written = 0, read_lines = 0;
     char line[100];
-    (void)state;
     assert_return_code(pipe2(ends, O_CLOEXEC), 0);
     const int terminal = dup(STDOUT_FILENO);
     assert_return_code(dup2(ends[1], STDOUT_FILENO), 0);

@@ -170,7 +170,7 @@ static void check_settings(const char *object, enum command_kind kind,
     }
 }
 
-static void common_properties_of_resources_are_written(void **state)
+static void common_properties_of_resources_are_written(void **)
 {
 #define LIMITED DISK(PAIR("migration-threshold", "4") PAIR("failure-timeout", "900s"))
     static const struct setting_case cases[] = {
@@ -209,11 +209,10 @@ static void common_properties_of_resources_are_written(void **state)
         {LIMITED, "{'IsAlivePollInterval':null}",
          "{'meta':{'clusapi-IsAlivePollInterval':null},'operations':{'monitor-interval':60000}}"},
     };
-    (void)state;
     check_settings("disk", COMMAND_SET_COMMON_PROPERTIES, cases, ARRAY_SIZE(cases));
 }
 
-static void private_properties_of_resources_are_written(void **state)
+static void private_properties_of_resources_are_written(void **)
 {
 #define ON_SDB DISK_WITH(TYPED, PARAMETERS(PAIR("device", "/dev/sdb")))
     static const struct setting_case cases[] = {
@@ -230,11 +229,10 @@ static void private_properties_of_resources_are_written(void **state)
          "{'parameters':{'directory':'/srv'},'meta':{'clusapi-private-Label':'data'}}"},
         {DISK(""), "{'any':'thing'}", "{'parameters':{'any':'thing'}}"},
     };
-    (void)state;
     check_settings("disk", COMMAND_SET_PRIVATE_PROPERTIES, cases, ARRAY_SIZE(cases));
 }
 
-static void properties_of_groups_are_written(void **state)
+static void properties_of_groups_are_written(void **)
 {
 #define WEB(pairs)                                                                                 \
     ANCHOR("web", pairs)                                                                           \
@@ -276,12 +274,11 @@ static void properties_of_groups_are_written(void **state)
     };
     static const struct setting_case private_[] = {
         {WEB(""), "{'Owner':'shop'}", "{'meta':{'clusapi-private-Owner':'3:shop'}}"}};
-    (void)state;
     check_settings("web", COMMAND_SET_COMMON_PROPERTIES, cases, ARRAY_SIZE(cases));
     check_settings("web", COMMAND_SET_PRIVATE_PROPERTIES, private_, ARRAY_SIZE(private_));
 }
 
-static void new_objects_and_maintenance_are_written(void **state)
+static void new_objects_and_maintenance_are_written(void **)
 {
 #define DEFAULTS                                                                                   \
     "'migration-threshold':'4','failure-timeout':'900s','critical':null},"                         \
@@ -296,7 +293,6 @@ static void new_objects_and_maintenance_are_written(void **state)
         {"ocf:a:b", "{'agent':'ocf:a:b','meta':{" DEFAULTS},
     };
     struct fixture f;
-    (void)state;
     start(&f, ANCHOR("web", ""));
     for (size_t i = 0; i < ARRAY_SIZE(types); i++)
         expect_written(&f,
@@ -334,12 +330,11 @@ static uint32_t code_of_setting(struct fixture *f, enum command_kind kind, const
     return request_encode(f->m, 17, &in, &line, NULL);
 }
 
-static void some_properties_cannot_be_set(void **state)
+static void some_properties_cannot_be_set(void **)
 {
     static const char *const only_shown[] = {
         "{'Pacemaker.id':'x'}", "{'a':'b','Pacemaker.kind':'x'}", "{'Pacemaker.constraints':null}"};
     struct fixture f;
-    (void)state;
     start(&f, DISK(""));
     assert_int_equal(code_of_setting(&f, COMMAND_SET_COMMON_PROPERTIES, "{'PersistentState':1}"),
                      ERR_SUCCESS);
@@ -352,10 +347,9 @@ static void some_properties_cannot_be_set(void **state)
 }
 
 /* The adapter stores the text of a value, and reports it again. */
-static void values_of_all_formats_come_back(void **state)
+static void values_of_all_formats_come_back(void **)
 {
     struct fixture f;
-    (void)state;
     for (enum property_format format = PROPERTY_BINARY; format <= PROPERTY_FILETIME; format++) {
         if (format == PROPERTY_EXPANDED_SZ) /* a list has it only as a second value */
             continue;
@@ -387,17 +381,16 @@ static void values_of_all_formats_come_back(void **state)
     }
 }
 
-static void time_limits_are_reported(void **state)
+static void time_limits_are_reported(void **)
 {
     json_auto_t *report = report_of(DISK_WITH("", OPERATIONS("name='stop' timeout='15min'")));
-    (void)state;
     expect_json(
         json_object_get(json_array_get(json_object_get(report, "resources"), 0), "timeouts"),
         "{'start':20000,'stop':900000,'monitor':0,'own':false}");
 }
 
 /* In `shown`, null means that the object has no such property. */
-static void the_configuration_is_shown_as_properties(void **state)
+static void the_configuration_is_shown_as_properties(void **)
 {
     static const struct {
         const char *resources, *object, *shown;
@@ -468,7 +461,6 @@ static void the_configuration_is_shown_as_properties(void **state)
              "migration-threshold", "2") "</meta_attributes>" DISK("") "</group>",
          "web", "{'Pacemaker.migration-threshold':'2','Pacemaker.kind':'group'}"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         _cleanup_(property_table_fini) struct property_table shown = {0};
         _cleanup_(property_table_fini) struct property_table actual = {0};

@@ -40,13 +40,13 @@ void start_port(enum port_version version)
     assert_non_null(port);
 }
 
-int start_v1_port(_unused_ void **state)
+int start_v1_port(void **)
 {
     start_port(PORT_V1);
     return 0;
 }
 
-int stop_port(_unused_ void **state)
+int stop_port(void **)
 {
     port_destroy(TAKE_PTR(port));
     buffer_fini(&history.records);

@@ -14,7 +14,7 @@ static void expect_lost(uint64_t first, uint64_t last)
 }
 
 /* A reader whose buffer was too small comes back for what it peeked at, whatever happened meanwhile. */
-static void a_peeked_reconnect_stays_before_a_loss(_unused_ void **state)
+static void a_peeked_reconnect_stays_before_a_loss(void **)
 {
     add_v1(RESOURCE_STATE | RECONNECT, 1);
     happen_often(5, CHANGE_GROUP_STATE, "unwanted");
@@ -29,7 +29,7 @@ static void a_peeked_reconnect_stays_before_a_loss(_unused_ void **state)
     expect_lost(6, 9);
 }
 
-static void reconnects_are_delivered_to_registrations_that_ask(_unused_ void **state)
+static void reconnects_are_delivered_to_registrations_that_ask(void **)
 {
     add_v1(RECONNECT | RESOURCE_STATE, 1);
     add_v1(RESOURCE_STATE, 2);
@@ -68,7 +68,7 @@ static void lose_seven_of_ten_changes(void)
     history.kept = 8;
 }
 
-static void losses_are_counted_and_reported(_unused_ void **state)
+static void losses_are_counted_and_reported(void **)
 {
     add_v1(RESOURCE_STATE | RECONNECT, 1);
     add_v1(RESOURCE_STATE | RECONNECT, 2);
@@ -106,7 +106,7 @@ static void losses_are_counted_and_reported(_unused_ void **state)
     expect_nothing();
 }
 
-static void a_port_waits_while_its_source_fails(_unused_ void **state)
+static void a_port_waits_while_its_source_fails(void **)
 {
     add_v1(RESOURCE_STATE, 1);
     happen(CHANGE_RESOURCE_STATE, "r");
@@ -119,7 +119,7 @@ static void a_port_waits_while_its_source_fails(_unused_ void **state)
 }
 
 /* The node that the port is at now is to get more changes, from before the close: only the connection's events come. */
-static void a_close_waits_for_a_node_that_is_behind(_unused_ void **state)
+static void a_close_waits_for_a_node_that_is_behind(void **)
 {
     add_v1(RESOURCE_STATE | HANDLE_CLOSE | RECONNECT | CLUSTER_STATE, 1);
     uint64_t position;
@@ -144,7 +144,7 @@ static void a_close_waits_for_a_node_that_is_behind(_unused_ void **state)
 }
 
 /* Only the news that the cluster is lost does not wait for the source. */
-static void the_loss_of_the_cluster_does_not_wait(_unused_ void **state)
+static void the_loss_of_the_cluster_does_not_wait(void **)
 {
     happen(CHANGE_RESOURCE_STATE, "a");
     add_v1(HANDLE_CLOSE | RECONNECT | CLUSTER_STATE, 1);
@@ -167,7 +167,7 @@ static void the_loss_of_the_cluster_does_not_wait(_unused_ void **state)
     expect_nothing();
 }
 
-static void the_last_event_of_the_connection_is_true(_unused_ void **state)
+static void the_last_event_of_the_connection_is_true(void **)
 {
     add_v1(RECONNECT | HANDLE_CLOSE, 1);
     add_v1(CLUSTER_STATE, 2);
@@ -192,7 +192,7 @@ static void the_last_event_of_the_connection_is_true(_unused_ void **state)
 }
 
 /* Version 1 reports a new history before older events. */
-static void a_new_history_ends_the_loss_of_the_cluster(_unused_ void **state)
+static void a_new_history_ends_the_loss_of_the_cluster(void **)
 {
     add_v1(RECONNECT | CLUSTER_STATE, 1);
     port_cluster_lost(port, 1);
@@ -205,7 +205,7 @@ static void a_new_history_ends_the_loss_of_the_cluster(_unused_ void **state)
 
 /* ---- our own ports ---- */
 
-static void a_snapshot_comes_first(_unused_ void **state)
+static void a_snapshot_comes_first(void **)
 {
     happen(CHANGE_GROUP_ADDED, "g");
     port_destroy(port);
@@ -246,7 +246,7 @@ static void a_snapshot_comes_first(_unused_ void **state)
     assert_null(port->snapshot.data);
 }
 
-static void an_own_port_delivers_all_and_looks_at_ids(_unused_ void **state)
+static void an_own_port_delivers_all_and_looks_at_ids(void **)
 {
     start_port(PORT_CLUSPORT);
     add((struct port_registration){
@@ -267,7 +267,7 @@ static void an_own_port_delivers_all_and_looks_at_ids(_unused_ void **state)
     assert_int_equal(port->registration_count, 0);
 }
 
-static void a_record_that_cannot_be_read_counts_as_lost(_unused_ void **state)
+static void a_record_that_cannot_be_read_counts_as_lost(void **)
 {
     start_port(PORT_CLUSPORT);
     add((struct port_registration){.kinds = {UINT64_MAX}, .key = 1});
@@ -282,7 +282,7 @@ static void a_record_that_cannot_be_read_counts_as_lost(_unused_ void **state)
 
 /* ---- cost ---- */
 
-static void a_quiet_port_is_small_and_looks_once(_unused_ void **state)
+static void a_quiet_port_is_small_and_looks_once(void **)
 {
     assert_int_equal(
         try_v1(RESOURCE_STATE, OBJECT_RESOURCE, "6b0a8b0c-0000-4000-8000-000000000001", 1), 0);
@@ -299,7 +299,7 @@ static void a_quiet_port_is_small_and_looks_once(_unused_ void **state)
 }
 
 /* Revisions 3 and 4 are lost. Each registration has its first revision as its key. */
-static void a_loss_concerns_the_registrations_that_began_by_its_end(_unused_ void **state)
+static void a_loss_concerns_the_registrations_that_began_by_its_end(void **)
 {
     port_destroy(port);
     port = port_create(PORT_V1, "cluster", 3);
@@ -315,7 +315,7 @@ static void a_loss_concerns_the_registrations_that_began_by_its_end(_unused_ voi
 }
 
 /* The handle is closed just before or just after revision 3, which is lost. */
-static void a_loss_concerns_the_registrations_that_ended_after_its_beginning(_unused_ void **state)
+static void a_loss_concerns_the_registrations_that_ended_after_its_beginning(void **)
 {
     for (uint64_t until = 3; until <= 4; until++) {
         start_port(PORT_V1);

@@ -11,7 +11,7 @@ static void happen_each_kind(void)
         happen(kind, "x");
 }
 
-static void each_v1_flag_brings_its_kinds_and_no_others(_unused_ void **state)
+static void each_v1_flag_brings_its_kinds_and_no_others(void **)
 {
     for (unsigned bit = 0; bit < 32; bit++) {
         start_port(PORT_V1);
@@ -24,7 +24,7 @@ static void each_v1_flag_brings_its_kinds_and_no_others(_unused_ void **state)
     }
 }
 
-static void all_flags_bring_each_change_once(_unused_ void **state)
+static void all_flags_bring_each_change_once(void **)
 {
     add_v1(ALL, 7);
     happen_each_kind();
@@ -34,7 +34,7 @@ static void all_flags_bring_each_change_once(_unused_ void **state)
     expect_nothing();
 }
 
-static void each_v2_flag_brings_its_kind_with_its_strings(_unused_ void **state)
+static void each_v2_flag_brings_its_kind_with_its_strings(void **)
 {
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
         const struct change_kind_info *info = change_kind_info(kind);
@@ -61,7 +61,7 @@ static void each_v2_flag_brings_its_kind_with_its_strings(_unused_ void **state)
     }
 }
 
-static void flags_must_go_together_and_with_the_handle(_unused_ void **state)
+static void flags_must_go_together_and_with_the_handle(void **)
 {
     assert_int_equal(try_v1(RESOURCE_STATE | GROUP_STATE, OBJECT_GROUP, "g", 1), -EINVAL);
     assert_int_equal(try_v1(RESOURCE_STATE, OBJECT_GROUP, "g", 1), -EBADF);
@@ -83,7 +83,7 @@ static void flags_must_go_together_and_with_the_handle(_unused_ void **state)
 
 /* ---- objects ---- */
 
-static void a_registration_on_one_object_follows_its_id(_unused_ void **state)
+static void a_registration_on_one_object_follows_its_id(void **)
 {
     assert_int_equal(try_v1(0xf00, OBJECT_RESOURCE, "ID-R1", 1), 0);
     happen(CHANGE_RESOURCE_ADDED, "r0");
@@ -99,7 +99,7 @@ static void a_registration_on_one_object_follows_its_id(_unused_ void **state)
     expect_nothing();
 }
 
-static void version_2_compares_the_field_of_the_table(_unused_ void **state)
+static void version_2_compares_the_field_of_the_table(void **)
 {
     start_port(PORT_V2);
     /* A resource made in group P is the group's event, an interface on node N the node's. */
@@ -118,7 +118,7 @@ static void version_2_compares_the_field_of_the_table(_unused_ void **state)
     expect_nothing();
 }
 
-static void keys_are_watched_alone_or_with_what_is_below(_unused_ void **state)
+static void keys_are_watched_alone_or_with_what_is_below(void **)
 {
     add_v1(0x40, 1);
     add_v1(0x40 | SUBTREE, 2);
@@ -163,7 +163,7 @@ static void change_two_parameters(enum change_kind kind)
         .new_value = {.kind = VALUE_PROPERTIES, .data = list.data, .size = list.size}});
 }
 
-static void private_properties_of_each_object_are_values(_unused_ void **state)
+static void private_properties_of_each_object_are_values(void **)
 {
     static const char *const keys[] = {
         "Nodes\\1\\Parameters",     "Groups\\1\\Parameters",
@@ -178,7 +178,7 @@ static void private_properties_of_each_object_are_values(_unused_ void **state)
     expect_nothing();
 }
 
-static void a_change_is_pending_until_its_last_value(_unused_ void **state)
+static void a_change_is_pending_until_its_last_value(void **)
 {
     const char *key = "Nodes\\1\\Parameters";
     uint64_t position;

@@ -382,7 +382,7 @@ static int print_seed(void **state)
     return stop_port(state);
 }
 
-static void a_port_delivers_what_a_queue_would(_unused_ void **state)
+static void a_port_delivers_what_a_queue_would(void **)
 {
     uint64_t first = test_seed(1), rounds = test_rounds(1000, 1000000);
     for (uint64_t seed = first; seed < first + rounds; seed++) {

@@ -14,7 +14,7 @@ static void expect_quorum(uint64_t key, bool lost)
 }
 
 /* Before all changes that are still to come, and to those only who ask. */
-static void the_loss_of_quorum_does_not_wait(_unused_ void **state)
+static void the_loss_of_quorum_does_not_wait(void **)
 {
     add_v1(QUORUM_STATE | GROUP_STATE, 1);
     add_v1(GROUP_STATE, 2);
@@ -36,7 +36,7 @@ static void the_loss_of_quorum_does_not_wait(_unused_ void **state)
 }
 
 /* A loss that has ended is not delivered. One that was peeked at comes, with the current state. */
-static void quorum_is_as_it_is_now(_unused_ void **state)
+static void quorum_is_as_it_is_now(void **)
 {
     start_port(PORT_V2);
     add_v2(OBJECT_QUORUM, 1, 1);
@@ -52,7 +52,7 @@ static void quorum_is_as_it_is_now(_unused_ void **state)
     assert_int_equal(port->pending_count, 0);
 }
 
-static void test_a_cancelled_event_ends_a_closed_registration(_unused_ void **state)
+static void test_a_cancelled_event_ends_a_closed_registration(void **)
 {
     add_v1(QUORUM_STATE, 1);
     port_set_quorum(port, false);

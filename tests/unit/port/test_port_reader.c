@@ -24,7 +24,7 @@ static struct {
     uint32_t error;  /* result of beginning a fetch */
 } fetches;
 
-static uint32_t fetch(_unused_ struct port_reader *r, uint64_t from, uint32_t number)
+static uint32_t fetch(struct port_reader *, uint64_t from, uint32_t number)
 {
     fetches.count++;
     fetches.from = from;
@@ -149,7 +149,7 @@ static void the_feed_is_enough_for_a_fast_reader(void **state)
     }
 }
 
-static void a_slow_reader_goes_on_in_the_journal_and_returns(_unused_ void **state)
+static void a_slow_reader_goes_on_in_the_journal_and_returns(void **)
 {
     start_behind_the_feed();
     expect_result(PORT_UNAVAILABLE, 0); /* one fetch at a time */
@@ -167,7 +167,7 @@ static void a_slow_reader_goes_on_in_the_journal_and_returns(_unused_ void **sta
     assert_int_equal(fetches.count, 2);
 }
 
-static void what_the_journal_has_lost_is_counted(_unused_ void **state)
+static void what_the_journal_has_lost_is_counted(void **)
 {
     start_behind_the_feed();
     assert_true(answer(fetches.number, 3000, 2500));
@@ -176,7 +176,7 @@ static void what_the_journal_has_lost_is_counted(_unused_ void **state)
     expect_result(PORT_EMPTY, 0);
 }
 
-static void a_failed_fetch_is_repeated_when_the_owner_says_so(_unused_ void **state)
+static void a_failed_fetch_is_repeated_when_the_owner_says_so(void **)
 {
     _cleanup_(buffer_fini) struct buffer part = {0}; /* that was read before the error */
     start_behind_the_feed();
@@ -193,7 +193,7 @@ static void a_failed_fetch_is_repeated_when_the_owner_says_so(_unused_ void **st
 }
 
 /* A peeked change is held when the feed overwrites it. */
-static void a_peeked_change_outlives_the_ring(_unused_ void **state)
+static void a_peeked_change_outlives_the_ring(void **)
 {
     struct port_notification n;
     start(4096);
@@ -207,7 +207,7 @@ static void a_peeked_change_outlives_the_ring(_unused_ void **state)
 
 /* The journal is ahead of the feed. While the owner does not know yet whether a handle was closed
  * before the changes that are new to it, they are held back. */
-static void unpublished_changes_are_held_back_on_request(_unused_ void **state)
+static void unpublished_changes_are_held_back_on_request(void **)
 {
     start_behind_the_feed();
     struct change c = {
@@ -222,7 +222,7 @@ static void unpublished_changes_are_held_back_on_request(_unused_ void **state)
 }
 
 /* The journal is ahead of the feed, and its chunk ends after the first of two changes. */
-static void test_the_middle_of_a_transaction_is_no_end(_unused_ void **state)
+static void test_the_middle_of_a_transaction_is_no_end(void **)
 {
     const void *record;
     size_t size;
@@ -242,7 +242,7 @@ static void test_the_middle_of_a_transaction_is_no_end(_unused_ void **state)
 }
 
 /* A chunk that is held counts; then the port waits for what the other node is still to get. */
-static void a_node_that_is_behind_is_waited_for(_unused_ void **state)
+static void a_node_that_is_behind_is_waited_for(void **)
 {
     start(32u << 10);
     publish(&here, 100);
@@ -255,7 +255,7 @@ static void a_node_that_is_behind_is_waited_for(_unused_ void **state)
     expect_revisions(101, 105);
 }
 
-static void a_close_waits_for_what_the_other_node_lacks(_unused_ void **state)
+static void a_close_waits_for_what_the_other_node_lacks(void **)
 {
     start(CHANGE_ALIGNMENT);
     publish(&here, 100);
@@ -275,7 +275,7 @@ static void a_close_waits_for_what_the_other_node_lacks(_unused_ void **state)
 }
 
 /* The revisions continue, but the feed is new: the port has another position in it. */
-static void a_restarted_service_is_read_on(_unused_ void **state)
+static void a_restarted_service_is_read_on(void **)
 {
     start(4096);
     publish(&here, 100);
@@ -290,7 +290,7 @@ static void a_restarted_service_is_read_on(_unused_ void **state)
     assert_int_equal(fetches.count, 0);
 }
 
-static void a_new_history_is_reported_and_read(_unused_ void **state)
+static void a_new_history_is_reported_and_read(void **)
 {
     struct port_notification n;
     uint64_t position;
@@ -316,7 +316,7 @@ static void a_new_history_is_reported_and_read(_unused_ void **state)
     expect_close(); /* it waits for nothing of the old one */
 }
 
-static void test_unwanted_changes_are_fetched_once(_unused_ void **state)
+static void test_unwanted_changes_are_fetched_once(void **)
 {
     start(4096);
     publish_kind(&here, 3000, CHANGE_GROUP_STATE);
@@ -336,7 +336,7 @@ static void test_unwanted_changes_are_fetched_once(_unused_ void **state)
     assert_int_equal(fetches.count, 2);
 }
 
-static void test_an_empty_answer_causes_no_fetch_at_once(_unused_ void **state)
+static void test_an_empty_answer_causes_no_fetch_at_once(void **)
 {
     start_behind_the_feed();
     assert_true(answer(fetches.number, 0, 1));
@@ -368,7 +368,7 @@ static void test_a_fetch_that_is_given_up_is_repeated(void **state)
     }
 }
 
-static void test_a_fetch_that_cannot_begin_is_tried_again(_unused_ void **state)
+static void test_a_fetch_that_cannot_begin_is_tried_again(void **)
 {
     start(4096);
     fetches.error = ERR_NOT_ENOUGH_MEMORY;
@@ -379,7 +379,7 @@ static void test_a_fetch_that_cannot_begin_is_tried_again(_unused_ void **state)
     assert_int_equal(fetches.count, 2);
 }
 
-static void test_a_record_that_is_cut_short_is_not_read(_unused_ void **state)
+static void test_a_record_that_is_cut_short_is_not_read(void **)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
     start_behind_the_feed();
@@ -392,7 +392,7 @@ static void test_a_record_that_is_cut_short_is_not_read(_unused_ void **state)
     assert_int_equal(port->lost, 0);
 }
 
-static void test_a_close_follows_the_last_expected_change(_unused_ void **state)
+static void test_a_close_follows_the_last_expected_change(void **)
 {
     start(4096);
     publish(&here, 1);

@@ -2,7 +2,7 @@
 #include "history.h"
 #include "port/filter.h"
 
-static void overlapping_registrations_each_get_the_change(_unused_ void **state)
+static void overlapping_registrations_each_get_the_change(void **)
 {
     add_v1(RESOURCE_STATE, 11);
     assert_int_equal(try_v1(RESOURCE_STATE, OBJECT_RESOURCE, "id-b", 12), 0);
@@ -19,7 +19,7 @@ static void overlapping_registrations_each_get_the_change(_unused_ void **state)
     assert_int_equal(port->delivered, 5);
 }
 
-static void a_loss_before_the_first_registration_is_not_reported(_unused_ void **state)
+static void a_loss_before_the_first_registration_is_not_reported(void **)
 {
     happen_often(5, CHANGE_RESOURCE_STATE, "before");
     history.kept = 4;
@@ -38,7 +38,7 @@ static void add_on_resource_a(uint32_t flags, uint64_t key, uint64_t handle)
                                    .owner_name = "a"});
 }
 
-static void a_close_comes_after_what_happened_before_it(_unused_ void **state)
+static void a_close_comes_after_what_happened_before_it(void **)
 {
     add((struct port_registration){
         .v1_flags = RESOURCE_STATE | HANDLE_CLOSE, .key = 1, .owner = 55, .owner_name = "cluster"});
@@ -71,7 +71,7 @@ static void a_close_comes_after_what_happened_before_it(_unused_ void **state)
 }
 
 /* Two handles are closed while disconnected: one before the next incarnation begins, one after. */
-static void a_close_while_disconnected_is_resolved_by_the_next_incarnation(_unused_ void **state)
+static void a_close_while_disconnected_is_resolved_by_the_next_incarnation(void **)
 {
     for (uint64_t owner = 1; owner <= 3; owner++)
         add_on_resource_a(RESOURCE_STATE | HANDLE_CLOSE, owner, owner);
@@ -97,7 +97,7 @@ static void a_close_while_disconnected_is_resolved_by_the_next_incarnation(_unus
     assert_int_equal(port->unresolved_count, 0);
 }
 
-static void a_parent_takes_its_registrations_silently(_unused_ void **state)
+static void a_parent_takes_its_registrations_silently(void **)
 {
     add((struct port_registration){.v1_flags = GROUP_STATE | HANDLE_CLOSE,
                                    .handle_type = OBJECT_GROUP,
@@ -118,7 +118,7 @@ static void a_parent_takes_its_registrations_silently(_unused_ void **state)
     assert_int_equal(port->registration_count, 1);
 }
 
-static void several_registrations_are_all_or_nothing(_unused_ void **state)
+static void several_registrations_are_all_or_nothing(void **)
 {
     const struct port_registration two[] = {
         {.v1_flags = RESOURCE_STATE, .key = 2, .from = 1},
@@ -133,7 +133,7 @@ static void several_registrations_are_all_or_nothing(_unused_ void **state)
     assert_int_equal(port->wake_bits, GROUP_STATE);
 }
 
-static void a_close_in_version_2_names_the_type(_unused_ void **state)
+static void a_close_in_version_2_names_the_type(void **)
 {
     static const struct {
         enum object_type type, handle;
@@ -165,7 +165,7 @@ static void a_close_in_version_2_names_the_type(_unused_ void **state)
     }
 }
 
-static void test_each_event_of_the_connection_has_its_own_flag(_unused_ void **state)
+static void test_each_event_of_the_connection_has_its_own_flag(void **)
 {
     static const int64_t flags[] = {V2_CLUSTER_LOST_NOTIFICATIONS, V2_CLUSTER_STATE,
                                     V2_CLUSTER_RECONNECT};
@@ -184,7 +184,7 @@ static void test_each_event_of_the_connection_has_its_own_flag(_unused_ void **s
     expect_nothing();
 }
 
-static void test_a_closed_registration_gets_no_later_change(_unused_ void **state)
+static void test_a_closed_registration_gets_no_later_change(void **)
 {
     add_v1(GROUP_STATE | RECONNECT, 1);
     add_v1(GROUP_STATE | RECONNECT, 2);
@@ -204,7 +204,7 @@ static void test_a_closed_registration_gets_no_later_change(_unused_ void **stat
     assert_int_equal(port->closed_count, 0);
 }
 
-static void test_a_close_without_a_name(_unused_ void **state)
+static void test_a_close_without_a_name(void **)
 {
     port_destroy(port);
     port = port_create(PORT_V1, NULL, 1);
@@ -222,7 +222,7 @@ static void add_kind(enum change_kind kind, const char *id, uint64_t key)
     add(r);
 }
 
-static void test_whole_changes_have_all_their_texts(_unused_ void **state)
+static void test_whole_changes_have_all_their_texts(void **)
 {
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
         start_port(PORT_CLUSPORT);
@@ -251,7 +251,7 @@ static void set_snapshot(const char *const ids[], size_t count)
     assert_null(records.data);
 }
 
-static void test_a_snapshot_has_the_objects_of_the_registrations(_unused_ void **state)
+static void test_a_snapshot_has_the_objects_of_the_registrations(void **)
 {
     static const char *const ids[] = {"a", "b", "c", "b"};
     start_port(PORT_CLUSPORT);
@@ -272,7 +272,7 @@ static void test_a_snapshot_has_the_objects_of_the_registrations(_unused_ void *
     expect_nothing();
 }
 
-static void test_a_peek_at_the_old_history_consumes_nothing_of_the_new(_unused_ void **state)
+static void test_a_peek_at_the_old_history_consumes_nothing_of_the_new(void **)
 {
     add_v1(GROUP_STATE | RECONNECT | CLUSTER_STATE, 1);
     happen_often(5, CHANGE_RESOURCE_STATE, "other");

@@ -313,7 +313,7 @@ static void compare_history(uint64_t seed)
     CHECK(peek_with_groups(&n) == PORT_EMPTY);
 }
 
-static void a_port_agrees_with_the_model(_unused_ void **state)
+static void a_port_agrees_with_the_model(void **)
 {
     const uint64_t first = test_seed(1), rounds = test_rounds(2000, 200000);
     for (uint64_t seed = first; seed < first + rounds; seed++)
@@ -331,7 +331,7 @@ static void select_group_web(enum change_kind kind)
     add(r);
 }
 
-static void an_incident_ends_after_the_deletion_of_its_group(_unused_ void **state)
+static void an_incident_ends_after_the_deletion_of_its_group(void **)
 {
     select_group_web(CHANGE_INCIDENT_ENDED);
     assert_int_equal(port_set_groups(port, &(struct buffer){0}, 1), 0);
@@ -343,7 +343,7 @@ static void an_incident_ends_after_the_deletion_of_its_group(_unused_ void **sta
 }
 
 /* A source that went back would drop the oldest changes that it has just got, again and again. */
-static void a_port_reads_ahead_only_once_for_losses_in_a_row(_unused_ void **state)
+static void a_port_reads_ahead_only_once_for_losses_in_a_row(void **)
 {
     select_group_web(CHANGE_GROUP_STATE);
     happen_often(9, CHANGE_GROUP_STATE, "web");
@@ -358,7 +358,7 @@ static void a_port_reads_ahead_only_once_for_losses_in_a_row(_unused_ void **sta
     assert_int_equal(peek().change.revision, 3);
 }
 
-static void a_new_history_has_its_own_groups(_unused_ void **state)
+static void a_new_history_has_its_own_groups(void **)
 {
     select_group_web(CHANGE_GROUP_STATE);
     port_set_groups(port, &(struct buffer){0}, 1);
@@ -375,7 +375,7 @@ static void a_new_history_has_its_own_groups(_unused_ void **state)
 }
 
 /* The node of the snapshot was ahead of the one that the port reads now. */
-static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ void **state)
+static void groups_that_the_source_does_not_reach_are_asked_for_again(void **)
 {
     select_group_web(CHANGE_GROUP_STATE);
     happen(CHANGE_GROUP_STATE, "web");
@@ -386,7 +386,7 @@ static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ v
     expect_unavailable();
 }
 
-static void reading_ahead_tells_of_a_hole(_unused_ void **state)
+static void reading_ahead_tells_of_a_hole(void **)
 {
     select_group_web(CHANGE_GROUP_STATE);
     happen_often(9, CHANGE_GROUP_STATE, "web");

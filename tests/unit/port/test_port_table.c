@@ -10,7 +10,7 @@ static int memory; /* the descriptor by which the service reads the table */
 static struct port_info seen[8];
 static size_t seen_count;
 
-static int see(_unused_ void *context, const struct port_info *info)
+static int see(void *, const struct port_info *info)
 {
     seen[seen_count++] = *info;
     return seen_count == ARRAY_SIZE(seen) ? 99 : 0;
@@ -28,19 +28,19 @@ static void expect_ports(int fd, size_t count)
     assert_int_equal(seen_count, count);
 }
 
-static int create_table(_unused_ void **state)
+static int create_table(void **)
 {
     memory = port_table_memory();
     return memory < 0 || port_table_create(&table) < 0 ? -1 : port_table_move(table, memory);
 }
 
-static int destroy_table(_unused_ void **state)
+static int destroy_table(void **)
 {
     port_table_destroy(table);
     return close(memory);
 }
 
-static void a_table_shows_its_ports(_unused_ void **state)
+static void a_table_shows_its_ports(void **)
 {
     expect_ports(memory, 0);
 
@@ -82,7 +82,7 @@ static void a_table_shows_its_ports(_unused_ void **state)
     port_table_destroy(NULL);
 }
 
-static void a_full_table_lists_no_more(_unused_ void **state)
+static void a_full_table_lists_no_more(void **)
 {
     for (uint64_t id = 1; id <= PORT_TABLE_MAX; id++)
         assert_non_null(port_table_add(table, id, PORT_V1, 0));
@@ -90,7 +90,7 @@ static void a_full_table_lists_no_more(_unused_ void **state)
     assert_int_equal(read_table(memory), 99); /* the callback's */
 }
 
-static void what_is_no_table_is_refused(_unused_ void **state)
+static void what_is_no_table_is_refused(void **)
 {
     _cleanup_close_ int whole = port_table_memory(), fd = -1;
     assert_int_equal(read_table(whole), -EBADMSG); /* its client wrote nothing */
@@ -113,7 +113,7 @@ static void what_is_no_table_is_refused(_unused_ void **state)
 }
 
 /* As when the service was replaced. */
-static void a_table_moves_with_its_ports(_unused_ void **state)
+static void a_table_moves_with_its_ports(void **)
 {
     _cleanup_close_ int after = port_table_memory();
     struct port_table_slot *slot = port_table_add(table, 11, PORT_V1, 1000);
@@ -128,7 +128,7 @@ static void a_table_moves_with_its_ports(_unused_ void **state)
     port_destroy(p);
 }
 
-static void a_list_is_read_as_it_was_written(_unused_ void **state)
+static void a_list_is_read_as_it_was_written(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct port_listing l = {.pid = 1, .uid = 2, .program = "watch", .port = {.id = 9, .lost = 7}};
@@ -165,7 +165,7 @@ static int check_next_id(void *context, const struct port_info *info)
     return 0;
 }
 
-static void test_a_long_table_is_read_within_its_budget(_unused_ void **state)
+static void test_a_long_table_is_read_within_its_budget(void **)
 {
     enum { PORTS = 130, BYTES = 64 * (PORTS + 1) };
     struct port_table_slot *first = port_table_add(table, 1, PORT_V1, 0);
@@ -182,14 +182,14 @@ static void test_a_long_table_is_read_within_its_budget(_unused_ void **state)
     assert_int_equal(port_table_read(memory, &(size_t){BYTES - 1}, check_next_id, &last), -ENOSPC);
 }
 
-static void test_ports_of_unknown_versions_are_not_listed(_unused_ void **state)
+static void test_ports_of_unknown_versions_are_not_listed(void **)
 {
     assert_non_null(port_table_add(table, 1, PORT_V1 - 1, 0));
     assert_non_null(port_table_add(table, 2, PORT_CLUSPORT + 1, 0));
     expect_ports(memory, 0);
 }
 
-static void test_the_name_of_a_program_ends_with_its_only_nul(_unused_ void **state)
+static void test_the_name_of_a_program_ends_with_its_only_nul(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct port_listing l = {.program = "ab"};

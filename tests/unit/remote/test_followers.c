@@ -24,19 +24,17 @@ int seal_fragment(struct seal *s, const uint8_t *fragment, size_t size, struct b
     return s->token_size > 0 ? -EIO : buffer_append(out, fragment, size);
 }
 
-static void count_resumption(_unused_ struct remote_connection *c)
+static void count_resumption(struct remote_connection *)
 {
     continued++;
 }
 
-int admission_encode_request(const struct remote_connection *c, uint32_t association,
-                             struct buffer *out)
+int admission_encode_request(const struct remote_connection *, uint32_t, struct buffer *)
 {
-    (void)c, (void)association, (void)out;
     return 0;
 }
 
-static int begin_test(_unused_ void **state)
+static int begin_test(void **)
 {
     char folder[] = "/tmp/followers-XXXXXX";
 
@@ -60,7 +58,7 @@ static int begin_test(_unused_ void **state)
     return map_put(remote.connections, "client", clients);
 }
 
-static int end_test(_unused_ void **state)
+static int end_test(void **)
 {
     for (unsigned i = 0; i < CLIENTS; i++)
         buffer_fini(&clients[i].client.output);
@@ -209,7 +207,7 @@ static uint32_t begin_sharing(bool has_quorum)
 
 /* ---- the tests ---- */
 
-static void test_only_an_equal_call_is_shared(_unused_ void **state)
+static void test_only_an_equal_call_is_shared(void **)
 {
     begin_sharing(true);
     assert_false(follow(0, 10, true, CREDIT) || follow(0, 12, true, CREDIT));
@@ -225,7 +223,7 @@ static void test_only_an_equal_call_is_shared(_unused_ void **state)
     assert_int_equal(accept(listener, NULL, NULL), -1);
 }
 
-static void test_each_follower_gets_each_answer(_unused_ void **state)
+static void test_each_follower_gets_each_answer(void **)
 {
     const uint32_t call_id = begin_sharing(true);
 
@@ -254,7 +252,7 @@ static void on_other_input(struct stream *s, bool has_input)
         continued_at_input = continued;
 }
 
-static void test_other_input_is_served_during_a_delivery(_unused_ void **state)
+static void test_other_input_is_served_during_a_delivery(void **)
 {
     struct stream other;
     int ends[2];
@@ -275,7 +273,7 @@ static void test_other_input_is_served_during_a_delivery(_unused_ void **state)
     close(ends[1]);
 }
 
-static void test_the_call_of_a_slow_follower_ends(_unused_ void **state)
+static void test_the_call_of_a_slow_follower_ends(void **)
 {
     const uint32_t call_id = begin_sharing(true);
     const struct private_FollowJournal a = answer_of(11, 1, true);
@@ -296,7 +294,7 @@ static void test_the_call_of_a_slow_follower_ends(_unused_ void **state)
     assert_int_equal(clients[3].state, REMOTE_ENDED);
 }
 
-static void test_followers_are_dismissed_with_the_quorum_that_they_know(_unused_ void **state)
+static void test_followers_are_dismissed_with_the_quorum_that_they_know(void **)
 {
     enum { GAP, REPEAT, CUT, TOO_LARGE, REFUSAL, HANG_UP, FAILURES };
 
@@ -328,7 +326,7 @@ static void test_followers_are_dismissed_with_the_quorum_that_they_know(_unused_
     }
 }
 
-static void test_a_refused_connection_is_not_opened_again_at_once(_unused_ void **state)
+static void test_a_refused_connection_is_not_opened_again_at_once(void **)
 {
     uint64_t now_us = 0;
 
@@ -345,7 +343,7 @@ static void test_a_refused_connection_is_not_opened_again_at_once(_unused_ void 
     assert_int_equal(accept(listener, NULL, NULL), -1);
 }
 
-static void test_sharing_ends_with_the_last_client(_unused_ void **state)
+static void test_sharing_ends_with_the_last_client(void **)
 {
     const uint32_t call_id = begin_sharing(true);
     const struct private_FollowJournal a = answer_of(11, 1, true);

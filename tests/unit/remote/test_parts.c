@@ -18,7 +18,7 @@ static void add_client(struct unauthenticated_clients *all, struct unauthenticat
     assert_int_equal(unauthenticated_add(all, s, &address), 0);
 }
 
-static void test_oldest_client_of_the_busiest_origin_goes(_unused_ void **state)
+static void test_oldest_client_of_the_busiest_origin_goes(void **)
 {
     static const char *const addresses[] = {
         "::ffff:10.0.0.1", "::ffff:10.0.0.2", "::ffff:10.0.0.3",   "::ffff:10.0.0.4",
@@ -50,7 +50,7 @@ static void test_oldest_client_of_the_busiest_origin_goes(_unused_ void **state)
     map_destroy(all.origins);
 }
 
-static void test_association_lasts_as_long_as_its_connections(_unused_ void **state)
+static void test_association_lasts_as_long_as_its_connections(void **)
 {
     struct map *all = map_create();
     struct remote_association *maker = remote_association_create(all), *second = NULL, *late = NULL;
@@ -77,7 +77,7 @@ static unsigned count_allowed_lines(struct log_limit *limit)
     return count;
 }
 
-static void test_each_minute_has_its_lines(_unused_ void **state)
+static void test_each_minute_has_its_lines(void **)
 {
     struct log_limit limit = {0};
 
@@ -90,7 +90,7 @@ static void test_each_minute_has_its_lines(_unused_ void **state)
 
 /* ---- verifiers ---- */
 
-static void test_verifier_is_appended_and_cut(_unused_ void **state)
+static void test_verifier_is_appended_and_cut(void **)
 {
     const struct verifier v = {.type = 9, .level = 6, .id = 0x04030201, .token = {3, "abc"}};
 
@@ -123,7 +123,7 @@ static void test_verifier_is_appended_and_cut(_unused_ void **state)
     }
 }
 
-static void test_sizes_that_a_fragment_cannot_have(_unused_ void **state)
+static void test_sizes_that_a_fragment_cannot_have(void **)
 {
     _cleanup_(buffer_fini) struct buffer leg = {0}, out = {0};
     struct seal without_keys = {.token_size = 7};
@@ -151,7 +151,7 @@ static void test_sizes_that_a_fragment_cannot_have(_unused_ void **state)
     }
 }
 
-static void test_copies_of_a_connection_share_no_nonce(_unused_ void **state)
+static void test_copies_of_a_connection_share_no_nonce(void **)
 {
     static const uint8_t plain[40] = "\5\0\2\3\20\0\0\0\50";
     const struct seal original = {.id = KERBEROS_OWN_ID, .token_size = CIPHER_TOKEN_SIZE};
@@ -170,7 +170,7 @@ static void test_copies_of_a_connection_share_no_nonce(_unused_ void **state)
     }
 }
 
-static void test_texts_of_gssapi(_unused_ void **state)
+static void test_texts_of_gssapi(void **)
 {
     char text[200];
 
@@ -184,7 +184,7 @@ static void test_texts_of_gssapi(_unused_ void **state)
 
 #define TOKEN(bytes) ((gss_buffer_desc){sizeof(bytes) - 1, bytes})
 
-static void test_signature_of_spnego_is_checked(_unused_ void **state)
+static void test_signature_of_spnego_is_checked(void **)
 {
     _cleanup_(buffer_fini) struct buffer list = {0};
     const gss_buffer_desc with_both = TOKEN("\xa1\x0c\x30\x0a\xa2\x03\x04\x01t\xa3\x03\x04\x01s"),
@@ -225,7 +225,7 @@ static unsigned run_loop_once(sd_event *loop)
     return ready_count;
 }
 
-static void test_streams(_unused_ void **state)
+static void test_streams(void **)
 {
     _cleanup_(sd_event_unrefp) sd_event *loop = NULL;
     struct stream_set set;

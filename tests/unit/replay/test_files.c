@@ -33,10 +33,8 @@ static GBytes *make_bytes(const char *text)
     return g_bytes_new(text, strlen(text));
 }
 
-static la_ssize_t on_packed_output(struct archive *archive, void *array, const void *data,
-                                   size_t size)
+static la_ssize_t on_packed_output(struct archive *, void *array, const void *data, size_t size)
 {
-    (void)archive;
     g_byte_array_append(array, data, (guint)size);
     return (la_ssize_t)size;
 }
@@ -147,9 +145,8 @@ static void assert_found(const char *path, const char *expected)
     assert_string_equal(error ? error : found, expected);
 }
 
-static void on_test_file_ignored(const struct found_file *file, void *context)
+static void on_test_file_ignored(const struct found_file *, void *)
 {
-    (void)file, (void)context;
 }
 
 static void assert_reading_fails(const char *path, const char *part)
@@ -161,9 +158,8 @@ static void assert_reading_fails(const char *path, const char *part)
 
 /* ---- tests ---- */
 
-static void test_directory(void **state)
+static void test_directory(void **)
 {
-    (void)state;
     save_bytes("d/a/pengine/pe-input-12.bz2", BZIP(make_bytes(CIB)));
     save_bytes("d/a/pengine/pe-warn-0", make_bytes(CIB));
     save_bytes("d/a/pengine/pe-error-3.bz2", cut_bytes(BZIP(make_bytes(CIB)), 40));
@@ -192,9 +188,8 @@ static void test_directory(void **state)
     assert_found("d/a/cib-1.raw", "d/a/cib-1.raw cib 0\n");
 }
 
-static void test_unreadable_directory(void **state)
+static void test_unreadable_directory(void **)
 {
-    (void)state;
     assert_int_equal(mkdir("closed", 0755) + mkdir("closed/pengine", 0), 0);
     const int before = setfsuid(NOBODY); /* has an effect only for root */
     g_autofree char *error = files_read("closed", on_test_file_ignored, NULL, NULL);
@@ -205,7 +200,7 @@ static void test_unreadable_directory(void **state)
     assert_reading_fails("absent", "cannot be read");
 }
 
-static void test_archives_whole_and_cut(void **state)
+static void test_archives_whole_and_cut(void **)
 {
     static const int kinds[][2] = {{ARCHIVE_FORMAT_TAR, ARCHIVE_FILTER_NONE},
                                    {ARCHIVE_FORMAT_TAR_GNUTAR, ARCHIVE_FILTER_GZIP},
@@ -213,7 +208,6 @@ static void test_archives_whole_and_cut(void **state)
                                    {ARCHIVE_FORMAT_TAR, ARCHIVE_FILTER_XZ},
                                    {ARCHIVE_FORMAT_TAR, ARCHIVE_FILTER_ZSTD},
                                    {ARCHIVE_FORMAT_ZIP, ARCHIVE_FILTER_NONE}};
-    (void)state;
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
         g_autoptr(GBytes) whole = pack_report(kinds[i][0], kinds[i][1]);
         save_bytes("report", g_bytes_ref(whole));
@@ -227,9 +221,8 @@ static void test_archives_whole_and_cut(void **state)
     }
 }
 
-static void test_names_in_archives(void **state)
+static void test_names_in_archives(void **)
 {
-    (void)state;
     save_bytes("report",
                PACK(TAR_GNUTAR, NONE, {"a/cib.xml", make_bytes(CIB)}, {"a/pe-input-1", NULL},
                     {"\033[2J\xff.zip", cut_bytes(pack_report(ARCHIVE_FORMAT_ZIP, 0), 50)}));
@@ -247,12 +240,11 @@ static void test_names_in_archives(void **state)
     assert_found("report", "report/Köln/cib.xml cib 0\n");
 }
 
-static void test_pipe(void **state)
+static void test_pipe(void **)
 {
     g_autoptr(GBytes) packed = PACK(TAR, GZIP, {"cib.xml", make_bytes(CIB)});
     const size_t size = g_bytes_get_size(packed);
     int ends[2];
-    (void)state;
     assert_int_equal(pipe(ends), 0);
     assert_int_equal(write(ends[1], g_bytes_get_data(packed, NULL), size), size);
     assert_int_equal(dup2(ends[0], STDIN_FILENO), STDIN_FILENO);
@@ -261,7 +253,7 @@ static void test_pipe(void **state)
     assert_found("-", "standard input/cib.xml cib 0\n");
 }
 
-static void test_saved_cibs(void **state)
+static void test_saved_cibs(void **)
 {
     static const char *const cases[][2] = {
         {"UTF-8", "\xef\xbb\xbf" CIB},
@@ -271,7 +263,6 @@ static void test_saved_cibs(void **state)
         {"UTF-16BE", "\xef\xbb\xbf<?xml version='1.0' encoding='UTF-16'?>" CIB},
         {"ISO-8859-1", "<?xml version='1.0' encoding='ISO-8859-1'?>\n" CIB},
     };
-    (void)state;
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         gsize size = 0;
         char *saved = g_convert(cases[i][1], -1, cases[i][0], "UTF-8", NULL, &size, NULL);
@@ -286,7 +277,7 @@ static void test_saved_cibs(void **state)
     assert_found("saved", "saved cib 0\n");
 }
 
-static void test_other_texts(void **state)
+static void test_other_texts(void **)
 {
     static const char *const cases[][2] = {
         {"\n", "is empty"},
@@ -299,7 +290,6 @@ static void test_other_texts(void **state)
         {"May 1 pacemaker-based [7] info: " CIB, "is a log"},
         {"hello", "is not a CIB"},
     };
-    (void)state;
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         save_bytes("other", make_bytes(cases[i][0]));
         assert_reading_fails("other", cases[i][1]);
@@ -323,10 +313,9 @@ static void save_repetitive_cib(const char *path, const char *start, GBytes *par
     append_copies(path, ZSTD(make_bytes("></cib>")), 1);
 }
 
-static void test_limits_of_files(void **state)
+static void test_limits_of_files(void **)
 {
     const size_t chunk = 10 << 20;
-    (void)state;
     append_copies("large", ZSTD(g_bytes_new_take(g_malloc0(chunk), chunk)), 11);
     assert_reading_fails("large", "limit of 100 MB");
 
@@ -357,10 +346,9 @@ static void test_limits_of_files(void **state)
     assert_found("x", skipped);
 }
 
-static void test_unneeded_files(void **state)
+static void test_unneeded_files(void **)
 {
     const size_t huge = 300 << 20;
-    (void)state;
     save_bytes("report", PACK(TAR, ZSTD, {"lastlog", g_bytes_new_take(g_malloc0(huge), huge)},
                               {"messages.1.bz2", cut_bytes(BZIP(make_bytes(CIB)), 40)},
                               {"cib.xml", make_bytes(CIB)}));
@@ -378,10 +366,9 @@ static void on_test_line_found(const struct found_line *line, void *all)
 
 #define SECTION(title) "#==[ Command ]====#\n# " title "\n"
 
-static void test_sections_and_lines(void **state)
+static void test_sections_and_lines(void **)
 {
     g_autoptr(GString) lines = g_string_new(NULL);
-    (void)state;
     save_bytes("scc/ha.txt", make_bytes(SECTION("/var/log/pacemaker.log - Last 500 Lines") "a\n"));
     append_copies("scc/ha.txt", repeat_text("long", 50000), 1);
     append_copies("scc/ha.txt",

@@ -99,9 +99,8 @@ static int64_t read_membership_ms(const char *text, unsigned node_count)
     return corosync_conf_read_timing(text, node_count).membership_ms;
 }
 
-static void test_silence_of_corosync(void **state)
+static void test_silence_of_corosync(void **)
 {
-    (void)state;
     assert_int_equal(read_membership_ms(NULL, 2), 3000 + 3600);
     assert_int_equal(read_membership_ms(NULL, 3), 3650 + 4380);
     assert_int_equal(read_membership_ms(CONF("", NODES_4), 2), 4300 + 5160);
@@ -116,7 +115,7 @@ static void test_silence_of_corosync(void **state)
                      30000);
 }
 
-static void test_votes_of_corosync_conf(void **state)
+static void test_votes_of_corosync_conf(void **)
 {
     static const struct {
         const char *members, *conf;
@@ -146,7 +145,6 @@ static void test_votes_of_corosync_conf(void **state)
         {"11", CONF("", NODE(1, "") NODE(2, "name: other\n")), "yy", "lacks the node n2"},
         {"11", "quorum {\n", "yy", "no usable quorum settings"},
     };
-    (void)state;
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         _cleanup_(free_outlook_snapshot) struct cluster_snapshot s =
             load_outlook_snapshot(write_outlook_cib(cases[i].members), IN_2023);
@@ -176,14 +174,13 @@ static void assert_outlook(GString *cib, int64_t now, const char *conf, const ch
                 summary);
 }
 
-static void test_forecast_of_a_file(void **state)
+static void test_forecast_of_a_file(void **)
 {
     static const char ban[] =
         "<constraints><rsc_location id='b' rsc='r'><rule id='b1' score='-INFINITY'>"
         "<expression id='b2' attribute='#uname' operation='eq' value='n2'/>"
         "<date_expression id='b3' operation='lt' "
         "end='2022-01-01'/></rule></rsc_location></constraints>";
-    (void)state;
     assert_outlook(replace_in_cib(write_outlook_cib("11"), "<constraints/>", ban), IN_2020, NULL,
                    "can run nowhere else", "");
     assert_outlook(replace_in_cib(write_outlook_cib("11"), "<constraints/>", ban), IN_2023, NULL,
@@ -201,7 +198,7 @@ static char *check_outlook_cib(GString *cib)
     return outlook_check_scheduler(s.tree);
 }
 
-static void test_unsuitable_scheduler(void **state)
+static void test_unsuitable_scheduler(void **)
 {
     static const char *const cases[][3] = {
         {"pacemaker-3.0", "pacemaker-1.2", NULL},
@@ -209,7 +206,6 @@ static void test_unsuitable_scheduler(void **state)
         {"pacemaker-3.0", "../x", "does not support the schema"},
         {"<constraints/>", "<constraints><wrong/></constraints>", "crm_verify"},
     };
-    (void)state;
     g_setenv("CIB_shadow", "absent", TRUE);
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autofree char *trouble =
@@ -224,14 +220,13 @@ static void test_unsuitable_scheduler(void **state)
 }
 
 /* The installed version decides which of the two happens. */
-static void test_newer_files_are_understood_or_refused(void **state)
+static void test_newer_files_are_understood_or_refused(void **)
 {
     static const char *const cases[][3] = {
         {"3.16.1", "in_ccm='true' crmd='online'", "in_ccm='1600000000' crmd='1600000000'"},
         {"3.20.5", "stonith-enabled", "fencing-enabled"},
         {"3.99.0", "epoch='1'", "epoch='2'"},
     };
-    (void)state;
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         g_autoptr(GString) cib = replace_in_cib(write_outlook_cib("11"), "3.16.1", cases[i][0]);
         g_autofree char *trouble =

@@ -91,10 +91,8 @@ static int join_group(struct test_node *n, const struct group_events *events, vo
 }
 
 #define JOIN(i)                                                                                    \
-    static int join_##i(const char *name, const struct group_events *e, void *c,                   \
-                        struct group **ret)                                                        \
+    static int join_##i(const char *, const struct group_events *e, void *c, struct group **ret)   \
     {                                                                                              \
-        (void)name;                                                                                \
         return join_group(&nodes[i], e, c, ret);                                                   \
     }
 JOIN(0)
@@ -202,7 +200,7 @@ static void group_leave(struct group *handle)
     free(g);
 }
 
-int group_load(const char *path, const struct group_methods **ret, char **ret_error)
+int group_load(const char *, const struct group_methods **ret, char **)
 {
 #define METHODS(i)                                                                                 \
     {                                                                                              \
@@ -210,7 +208,6 @@ int group_load(const char *path, const struct group_methods **ret, char **ret_er
             group_configured, group_leave                                                          \
     }
     static const struct group_methods methods[] = {METHODS(0), METHODS(1), METHODS(2)};
-    (void)path, (void)ret_error;
     *ret = &methods[starting->id - 1];
     return 0;
 }
@@ -449,10 +446,9 @@ static void on_met(void *context, uint32_t node)
     ((struct test_node *)context)->met |= node <= MAX_NODES ? 1u << node : 0;
 }
 
-static void on_serve(void *context, uint64_t number, const void *question, size_t size)
+static void on_serve(void *context, uint64_t number, const void *, size_t size)
 {
     struct test_node *n = context;
-    (void)question;
     n->question = number;
     n->question_size = size;
 }

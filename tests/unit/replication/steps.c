@@ -58,15 +58,13 @@ int node_teardown(void **state)
     return 0;
 }
 
-static struct journal_summary on_summarize(void *context)
+static struct journal_summary on_summarize(void *)
 {
-    (void)context;
     return (struct journal_summary){.applied = UINT64_MAX};
 }
 
-static struct change_mark on_last_change(const struct entry *e)
+static struct change_mark on_last_change(const struct entry *)
 {
-    (void)e;
     return (struct change_mark){0};
 }
 

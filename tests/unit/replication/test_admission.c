@@ -37,9 +37,8 @@ static void on_arrival_send(void *context, struct buffer *data)
 }
 
 /* The scenarios end before the first promise is on disk. */
-static void on_arrival_write(void *context, const struct replica_write *w)
+static void on_arrival_write(void *, const struct replica_write *w)
 {
-    (void)context;
     assert_null(w->entries);
 }
 
@@ -128,88 +127,77 @@ static void assert_admitted(const char *expected, const struct arrival list[NODE
 
 #define ADMITS(expected, ...) assert_admitted(expected, (struct arrival[NODE_COUNT]){__VA_ARGS__})
 
-static void a_recovery_displaces_only_its_own_cluster(void **state)
+static void a_recovery_displaces_only_its_own_cluster(void **)
 {
     const struct arrival running = {.voters = "123", .has_served = true};
     const uint64_t related = HISTORY_FAMILY + 1;
-    (void)state;
     ADMITS("1", {.voters = "1", .history = related, .epoch = RECOVERED}, running, running);
     ADMITS("23", {.voters = "1", .history = 1, .epoch = RECOVERED}, running, running);
     ADMITS("23", {.voters = "1", .history = related, .epoch = RECOVERED, .is_copy = true}, running,
            running);
 }
 
-static void a_cluster_boots_after_a_reused_node(void **state)
+static void a_cluster_boots_after_a_reused_node(void **)
 {
-    (void)state;
     ADMITS("23", {.voters = "1", .history = 1, .age = 1, .keys = 1, .has_served = true},
            {.voters = "123"}, {.voters = "123"});
 }
 
-static void the_survivor_restarts_beside_a_node_that_has_yielded(void **state)
+static void the_survivor_restarts_beside_a_node_that_has_yielded(void **)
 {
-    (void)state;
     ADMITS("2", {.voters = "1", .history = 1, .has_served = true, .has_yielded = true},
            {.voters = "2"});
 }
 
-static void a_leftover_of_the_installation_starts_first(void **state)
+static void a_leftover_of_the_installation_starts_first(void **)
 {
     const struct arrival leftover = {
         .voters = "1", .history = 1, .age = 1, .was_always_alone = true, .has_served = true};
-    (void)state;
     ADMITS("2", leftover, {.voters = "12"});
     ADMITS("2", leftover, {.voters = "2", .keys = 1, .was_always_alone = true});
 }
 
-static void a_reused_node_joins_a_running_one(void **state)
+static void a_reused_node_joins_a_running_one(void **)
 {
     const struct arrival reused = {.voters = "1", .history = 1, .age = 1, .length = 1, .keys = 1};
-    (void)state;
     ADMITS("2", reused, {.voters = "2", .has_served = true});
     ADMITS("2", reused, {.voters = "2", .has_served = true, .keys = 1, .was_always_alone = true});
 }
 
-static void the_survivor_boots_with_a_node_that_cannot_lead(void **state)
+static void the_survivor_boots_with_a_node_that_cannot_lead(void **)
 {
-    (void)state;
     ADMITS("2", {.voters = "123", .history = 1, .age = 1}, {.voters = "2"});
 }
 
-static void a_rolled_back_node_has_run_beside_the_survivor(void **state)
+static void a_rolled_back_node_has_run_beside_the_survivor(void **)
 {
-    (void)state;
     ADMITS("2", {.voters = "1", .branch = 1, .has_served = true},
            {.voters = "2", .voter_changes = 2, .has_served = true});
 }
 
-static void a_new_history_has_run_beside_the_survivor(void **state)
+static void a_new_history_has_run_beside_the_survivor(void **)
 {
-    (void)state;
     ADMITS("2", {.voters = "1", .history = 1, .has_served = true},
            {.voters = "2", .age = 1, .has_served = true});
 }
 
-static void both_rooms_have_continued(void **state)
+static void both_rooms_have_continued(void **)
 {
     const struct arrival east = {.voters = "13"}, west = {.voters = "24", .branch = 1};
-    (void)state;
     ADMITS("13", east, west, east, west);
 }
 
-static void a_node_stays_out_beside_release_1_3(void **state)
+static void a_node_stays_out_beside_release_1_3(void **)
 {
     const struct arrival running = {.voters = "123", .has_served = true};
-    (void)state;
     ADMITS("2", {.voters = "1", .history = 1}, {.voters = "2", .has_served = true, .minor = 3});
     ADMITS("1", {.voters = "123", .minor = 3}, running, running);
     ADMITS("123", {.voters = "123", .minor = 7}, running, running);
 }
 
-static void of_two_distant_releases_one_stays_out(void **state)
+static void of_two_distant_releases_one_stays_out(void **)
 {
     const struct arrival running = {.voters = "123", .has_served = true};
-    (void)state;
     ADMITS("123", running, running, {.voters = "123", .minor = 9});
     ADMITS("23", {.voters = "123", .minor = 10}, running, running);
     ADMITS("2", {.voters = "12"}, {.voters = "12", .minor = 10});
@@ -217,25 +205,22 @@ static void of_two_distant_releases_one_stays_out(void **state)
     ADMITS("2", {.voters = "12", .minor = 9, .has_served = true}, {.voters = "12", .minor = 7});
 }
 
-static void a_hello_hides_which_voters_were_never_present(void **state)
+static void a_hello_hides_which_voters_were_never_present(void **)
 {
     static const struct replica r;
     struct message m = {.voters = {.count = 2, .items = {{.node = 1, .journal = 7}, {.node = 2}}}};
-    (void)state;
     admission_make_hello(&r, &m);
     assert_true(is_voter_in(&m.voters, 1, 7) && !is_voter_in(&m.voters, 2, 0));
 }
 
 /* The second node has got a copy, and has not followed the epoch yet. */
-static void a_follower_of_the_only_voter_lags(void **state)
+static void a_follower_of_the_only_voter_lags(void **)
 {
-    (void)state;
     ADMITS("12", {.voters = "3", .epoch = 1}, {.voters = "3", .length = 1});
 }
 
-static void the_only_voter_has_continued_its_past(void **state)
+static void the_only_voter_has_continued_its_past(void **)
 {
-    (void)state;
     ADMITS("2", {.voters = "1", .epoch = 1}, {.voters = "2", .length = 1, .has_served = true});
 }
 

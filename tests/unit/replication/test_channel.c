@@ -66,15 +66,13 @@ static int send_to_test_group(struct group *g, const struct iovec *parts, size_t
     return 0;
 }
 
-static uint32_t self_in_test_group(const struct group *g)
+static uint32_t self_in_test_group(const struct group *)
 {
-    (void)g;
     return SELF;
 }
 
-static int list_test_group(struct group *g, struct group_node *nodes, size_t max)
+static int list_test_group(struct group *, struct group_node *, size_t max)
 {
-    (void)g, (void)nodes;
     return (int)max;
 }
 
@@ -86,11 +84,9 @@ static void leave_test_group(struct group *g)
     g->delivered = g->sent;
 }
 
-static void on_test_members(void *context, const uint32_t *nodes, size_t count,
-                            const uint32_t *ended, size_t ended_count)
+static void on_test_members(void *context, const uint32_t *, size_t count, const uint32_t *, size_t)
 {
     struct group *g = context;
-    (void)nodes, (void)ended, (void)ended_count;
     g->departures += count == 0;
 }
 
@@ -374,10 +370,9 @@ static void a_member_that_does_not_read_stops_the_senders(void **state)
     expect_messages(g, "2:ax262144 2:bx1 2:cx1 ");
 }
 
-static void a_large_backlog_slows_the_senders_down(void **state)
+static void a_large_backlog_slows_the_senders_down(void **)
 {
     struct backlog b = {0};
-    (void)state;
     backlog_set_members(&b, (const uint32_t[]){1, 2}, 2);
     backlog_note_delivery(&b, 1, BACKLOG_SLOW);
     assert_true(backlog_admit(&b, 0, BACKLOG_SLOW_RATE, 0));

@@ -25,17 +25,15 @@ static struct {
     bool is_full;
 } the;
 
-bool channel_has_bulk(const struct channel *c)
+bool channel_has_bulk(const struct channel *)
 {
-    (void)c;
     return the.is_full;
 }
 
-void channel_send(struct channel *c, struct buffer *message, bool is_bulk)
+void channel_send(struct channel *, struct buffer *message, bool is_bulk)
 {
     struct reader in = reader_over(message->data, message->size);
     struct part *p = &the.parts[the.sent++];
-    (void)c;
     assert_true(is_bulk && the.sent < ARRAY_SIZE(the.parts));
     assert_int_equal(reader_u32(&in), MESSAGE);
     *p = (struct part){.node = reader_u32(&in), .number = reader_u32(&in)};
@@ -113,9 +111,8 @@ static void a_node_that_asks_again_gets_a_new_copy(void **state)
     import_copy(*state, 2, 4);
 }
 
-static void only_the_node_that_gets_it_makes_room(void **state)
+static void only_the_node_that_gets_it_makes_room(void **)
 {
-    (void)state;
     copy_ask(the.copy, 2, 1, 0, 0);
     const size_t first = let_parts_pile_up();
     the.stored = 0;

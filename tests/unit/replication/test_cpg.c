@@ -71,30 +71,26 @@ cs_error_t cpg_local_get(cpg_handle_t handle, unsigned int *node)
     return result_of(__func__);
 }
 
-cs_error_t cpg_max_atomic_msgsize_get(cpg_handle_t handle, uint32_t *size)
+cs_error_t cpg_max_atomic_msgsize_get(cpg_handle_t, uint32_t *size)
 {
-    (void)handle;
     *size = the.max_message;
     return result_of(__func__);
 }
 
-cs_error_t cpg_join(cpg_handle_t handle, const struct cpg_name *name)
+cs_error_t cpg_join(cpg_handle_t, const struct cpg_name *name)
 {
-    (void)handle;
     buffer_printf(&the.calls, "join %.*s;", (int)MIN(name->length, 9u), name->value);
     return result_of(__func__);
 }
 
-cs_error_t cpg_leave(cpg_handle_t handle, const struct cpg_name *name)
+cs_error_t cpg_leave(cpg_handle_t, const struct cpg_name *)
 {
-    (void)handle, (void)name;
     buffer_printf(&the.calls, "leave;");
     return CS_OK;
 }
 
-cs_error_t cpg_finalize(cpg_handle_t handle)
+cs_error_t cpg_finalize(cpg_handle_t)
 {
-    (void)handle;
     buffer_printf(&the.calls, "finalize;");
     return CS_OK;
 }
@@ -121,17 +117,15 @@ cs_error_t cmap_initialize(cmap_handle_t *handle)
     return result_of(__func__);
 }
 
-cs_error_t cmap_finalize(cmap_handle_t handle)
+cs_error_t cmap_finalize(cmap_handle_t)
 {
-    (void)handle;
     buffer_printf(&the.calls, "close map;");
     return CS_OK;
 }
 
-cs_error_t cmap_get_uint32(cmap_handle_t handle, const char *key, uint32_t *ret)
+cs_error_t cmap_get_uint32(cmap_handle_t, const char *key, uint32_t *ret)
 {
     unsigned position;
-    (void)handle;
     if (!strstr(key, "nodelist.")) {
         *ret = strstr(key, ".token") ? 3000 : strstr(key, ".consensus") ? 3600 : the.device_ms;
         return *ret ? result_of(__func__) : CS_ERR_NOT_EXIST;
@@ -142,9 +136,8 @@ cs_error_t cmap_get_uint32(cmap_handle_t handle, const char *key, uint32_t *ret)
 }
 
 /* Only the first node has a name, and the third has no address either. Like the real one, it frees the text after a late error. */
-cs_error_t cmap_get_string(cmap_handle_t handle, const char *key, char **ret)
+cs_error_t cmap_get_string(cmap_handle_t, const char *key, char **ret)
 {
-    (void)handle;
     if (strcmp(key, "nodelist.node.1.name") == 0 || strncmp(key, "nodelist.node.2.", 16) == 0)
         return CS_ERR_NOT_EXIST;
     *ret = strdup(key + strlen("nodelist.node."));
@@ -154,10 +147,8 @@ cs_error_t cmap_get_string(cmap_handle_t handle, const char *key, char **ret)
     return error;
 }
 
-cs_error_t cmap_get(cmap_handle_t handle, const char *key, void *value, size_t *size,
-                    cmap_value_types_t *type)
+cs_error_t cmap_get(cmap_handle_t, const char *, void *, size_t *, cmap_value_types_t *)
 {
-    (void)handle, (void)key, (void)value, (void)size, (void)type;
     return the.has_device ? CS_OK : CS_ERR_NOT_EXIST;
 }
 
@@ -169,28 +160,25 @@ cs_error_t cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
 }
 #endif
 
-cs_error_t cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *ret)
+cs_error_t cmap_iter_init(cmap_handle_t, const char *, cmap_iter_handle_t *ret)
 {
-    (void)handle, (void)prefix;
     *ret = the.listed_keys = 0;
     return CS_OK;
 }
 
-cs_error_t cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t i, char key[], size_t *size,
-                          cmap_value_types_t *type)
+cs_error_t cmap_iter_next(cmap_handle_t, cmap_iter_handle_t, char key[], size_t *,
+                          cmap_value_types_t *)
 {
     static const char *const keys[] = {"12.link0.connected", "12.link1.connected",
                                        "3.link0.connected", "3.link1.enabled"};
-    (void)handle, (void)i, (void)size, (void)type;
     if (the.listed_keys == ARRAY_SIZE(keys))
         return CS_ERR_NO_SECTIONS;
     snprintf(key, CMAP_KEYNAME_MAXLEN, "stats.knet.node%s", keys[the.listed_keys++]);
     return CS_OK;
 }
 
-cs_error_t cmap_get_uint8(cmap_handle_t handle, const char *key, uint8_t *ret)
+cs_error_t cmap_get_uint8(cmap_handle_t, const char *key, uint8_t *ret)
 {
-    (void)handle;
     *ret = strstr(key, ".link1.") != NULL;
     return CS_OK;
 }
@@ -213,21 +201,18 @@ static void on_members(void *context, const uint32_t *nodes, size_t count, const
     note_nodes("ended", ended, ended_count);
 }
 
-static void on_ring(void *context, const uint32_t *nodes, size_t count)
+static void on_ring(void *, const uint32_t *nodes, size_t count)
 {
-    (void)context;
     note_nodes("ring", nodes, count);
 }
 
-static void on_message(void *context, uint32_t node, const void *data, size_t size)
+static void on_message(void *, uint32_t node, const void *data, size_t size)
 {
-    (void)context;
     buffer_printf(&the.calls, "%.*s from %u;", (int)size, (const char *)data, node);
 }
 
-static void on_lost(void *context)
+static void on_lost(void *)
 {
-    (void)context;
     buffer_printf(&the.calls, "lost;");
 }
 
@@ -237,7 +222,7 @@ static int join(const char *name)
     return methods->join(name, &events, &the, &the.group);
 }
 
-static void test_errors_of_joining(void **state)
+static void test_errors_of_joining(void **)
 {
     static const struct {
         const char *function;
@@ -252,7 +237,6 @@ static void test_errors_of_joining(void **state)
                  {"cpg_join", CS_ERR_EXIST, -EAGAIN, "join a;leave;finalize;"},
                  {"cpg_join", CS_ERR_BUSY, -EAGAIN, "join a;leave;finalize;"}};
     char name[CPG_MAX_NAME_LENGTH + 1] = "";
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         the.failing = cases[i].function;
         the.error = cases[i].error;
@@ -268,14 +252,13 @@ static void test_errors_of_joining(void **state)
 }
 
 /* Node 3 has a new service beside one that has ended. Node 4 cannot be reached, so its service may still run. */
-static void test_events(void **state)
+static void test_events(void **)
 {
     const struct cpg_address members[] = {{3, 1, 0}, {4000000000u, 1, 0}, {1, 1, 0}, {3, 2, 0}},
                              left[] = {{3, 1, CPG_REASON_PROCDOWN},
                                        {4, 1, CPG_REASON_NODEDOWN},
                                        {5, 1, CPG_REASON_LEAVE},
                                        {6, 1, CPG_REASON_PROCDOWN}};
-    (void)state;
     assert_int_equal(join("abc"), 0);
     assert_true(methods->fd(the.group) == HANDLE + 10 && methods->self(the.group) == HANDLE + 20);
     assert_int_equal(the.model.flags, CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF);
@@ -289,9 +272,8 @@ static void test_events(void **state)
         "join abc;members 1 3 4000000000;ended 5 6;ring 1 2 3;hell from 3;leave;finalize;");
 }
 
-static void test_dispatch_returns_to_the_loop(void **state)
+static void test_dispatch_returns_to_the_loop(void **)
 {
-    (void)state;
     assert_int_equal(join("a"), 0);
     the.events = 100;
     assert_true(methods->dispatch(the.group) == 0 && the.events == 100 - 64);
@@ -304,10 +286,9 @@ static void test_dispatch_returns_to_the_loop(void **state)
     assert_calls("join a;lost;finalize;");
 }
 
-static void test_sending(void **state)
+static void test_sending(void **)
 {
     struct iovec parts[] = {{NULL, 4}, {NULL, GROUP_MAX_MESSAGE - 4}};
-    (void)state;
     assert_int_equal(join("a"), 0);
     assert_int_equal(methods->send(the.group, parts, 2), 0);
     the.failing = "cpg_mcast_joined";
@@ -317,10 +298,9 @@ static void test_sending(void **state)
     assert_int_equal(methods->send(the.group, parts, 2), -EMSGSIZE);
 }
 
-static void test_configured_nodes(void **state)
+static void test_configured_nodes(void **)
 {
     struct group_node nodes[4] = {[2].name = "old", [3].id = 99};
-    (void)state;
     the.nodes = 5;
     assert_int_equal(methods->configured(NULL, nodes, 3), 5);
     assert_true(nodes[0].id == 10 && nodes[2].id == 12 && nodes[3].id == 99);
@@ -337,10 +317,9 @@ static void test_configured_nodes(void **state)
     assert_calls("close map;close map;close map;");
 }
 
-static void test_timing_and_links(void **state)
+static void test_timing_and_links(void **)
 {
     struct group_view view;
-    (void)state;
     assert_int_equal(clusport_group_inspect(&view), 0);
     assert_true(view.timing.token_ms == 3000 && view.timing.membership_ms == 6600 &&
                 view.timing.device_ms == 0);
@@ -356,17 +335,15 @@ static void test_timing_and_links(void **state)
     assert_int_equal(clusport_group_inspect(&view), -ENOTCONN);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     memset(&the, 0, sizeof(the));
     the.max_message = GROUP_MAX_MESSAGE;
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     methods->leave(the.group);
     buffer_fini(&the.calls);
     return 0;

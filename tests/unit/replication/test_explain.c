@@ -21,38 +21,33 @@ WRAP(void, replica_get_info, const struct replica *r, struct replica_info *ret)
     *ret = info;
 }
 
-WRAP(uint64_t, journal_last_revision, struct journal *j)
+WRAP(uint64_t, journal_last_revision, struct journal *)
 {
-    (void)j;
     return 42;
 }
 
-WRAP(uint32_t, channel_self, const struct channel *channel)
+WRAP(uint32_t, channel_self, const struct channel *)
 {
-    (void)channel;
     return 1;
 }
 
 static bool reaches_corosync;
 
-WRAP(bool, channel_reaches_corosync, const struct channel *channel)
+WRAP(bool, channel_reaches_corosync, const struct channel *)
 {
-    (void)channel;
     return reaches_corosync;
 }
 
-WRAP(int, corosync_begin_history, struct journal *j, uint32_t self, uint64_t promised,
+WRAP(int, corosync_begin_history, struct journal *, uint32_t self, uint64_t promised,
      uint64_t replaced)
 {
-    (void)j;
     assert_true(self == 1 && promised == 9 && replaced == 0);
     histories++;
     return history_error;
 }
 
-static void on_ended(void *context, int error, enum replication_end how)
+static void on_ended(void *, int error, enum replication_end how)
 {
-    (void)context;
     assert_int_equal(error, 0);
     end = (int)how;
 }
@@ -102,9 +97,8 @@ static bool suggests_recovery(const char *nodes, bool misses_journal)
     return strstr(text, "clusport recover");
 }
 
-static void test_no_recovery_is_suggested_beside_a_majority(void **state)
+static void test_no_recovery_is_suggested_beside_a_majority(void **)
 {
-    (void)state;
     assert_false(suggests_recovery("Vvv", false));
     assert_false(suggests_recovery("Vv", false));
     assert_false(suggests_recovery("Mmm", false));
@@ -113,7 +107,7 @@ static void test_no_recovery_is_suggested_beside_a_majority(void **state)
     assert_true(suggests_recovery("MMm", true));
 }
 
-static void test_why_there_is_no_leader(void **state)
+static void test_why_there_is_no_leader(void **)
 {
     static const char *const cases[][2] = {
         {"VVv", "the nodes are electing"},
@@ -130,7 +124,6 @@ static void test_why_there_is_no_leader(void **state)
         [NODE_OUT_OUTDATED] = "the other nodes have a newer version",
         [NODE_OUT_AHEAD] = "the journals of a (this node) and the other nodes have diverged, and "
                            "this one has changes"};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         set_nodes(cases[i][0]);
         assert_reason(cases[i][1]);
@@ -169,9 +162,8 @@ static void test_why_there_is_no_leader(void **state)
     }
 }
 
-static void test_half_awaits_fencings(void **state)
+static void test_half_awaits_fencings(void **)
 {
-    (void)state;
     set_nodes("VVvv");
     info.awaits_fencing = true;
     assert_reason("this node waits for c and d to come back or to be fenced; if they are switched "
@@ -182,9 +174,8 @@ static void test_half_awaits_fencings(void **state)
     assert_reason("this node waits for c and d, because a majority");
 }
 
-static void test_pacemaker_works_without_events(void **state)
+static void test_pacemaker_works_without_events(void **)
 {
-    (void)state;
     set_nodes("Vv");
     c.leader.is_engine_able = true;
     _cleanup_free_ char *text = corosync_explain_no_leader(&c);
@@ -194,9 +185,8 @@ static void test_pacemaker_works_without_events(void **state)
     assert_reason("this node waits for b, because a majority");
 }
 
-static void test_half_elects_after_a_fencing(void **state)
+static void test_half_elects_after_a_fencing(void **)
 {
-    (void)state;
     set_nodes("Vv");
     c.leader.is_engine_able = info.is_half_agreed = true;
     assert_reason("the nodes are electing a leader");
@@ -213,9 +203,8 @@ static void assert_description(const char *expected)
     assert_string_equal((char *)json.data, expected);
 }
 
-static void test_description(void **state)
+static void test_description(void **)
 {
-    (void)state;
     set_nodes("VVVvMMm");
     c.leader.leadership = LEADER_KNOWN;
     info.primary = 2;
@@ -242,7 +231,7 @@ static void test_description(void **state)
         "{'leader':'','away':'trouble','format':0,'nodes':[{'name':'a','state':'absent'}]}");
 }
 
-static void test_whether_a_node_may_be_evicted(void **state)
+static void test_whether_a_node_may_be_evicted(void **)
 {
     static const char runs[] =
         "its clusportd still runs; first 'systemctl disable --now clusportd' on a,";
@@ -255,7 +244,6 @@ static void test_whether_a_node_may_be_evicted(void **state)
         {"VVv", "without it ClusPort would lose its majority; first start clusportd on c"},
         {"VVVv", runs},
         {"VVVvv", "without it ClusPort would lose its majority; first start clusportd on d"}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         set_nodes(cases[i][0]);
         _cleanup_free_ char *text = corosync_needs(&c.r, 1);
@@ -278,11 +266,10 @@ static void assert_recovery(uint32_t flags, uint32_t code, int expected_end, con
     assert_int_equal(end, expected_end);
 }
 
-static void test_recovery(void **state)
+static void test_recovery(void **)
 {
     static const char alone[] =
         "This node continues alone from revision 42, with a new history. What b and c had";
-    (void)state;
     set_nodes("Vvv");
     assert_recovery(0, ERR_SUCCESS, NOT_ENDED, alone);
     assert_int_equal(histories, 0);
@@ -323,10 +310,9 @@ static void test_recovery(void **state)
     assert_int_equal(histories, 0);
 }
 
-static void test_keeping_a_journal(void **state)
+static void test_keeping_a_journal(void **)
 {
     static const char keeps[] = "The cluster continues with this node's journal";
-    (void)state;
     set_nodes("VVM");
     info.contender = 3;
     assert_reason("the nodes are electing");
@@ -352,10 +338,9 @@ static void test_keeping_a_journal(void **state)
         "this node leads or follows the leader, so there is nothing to do here; a node");
 }
 
-static void test_restore(void **state)
+static void test_restore(void **)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
-    (void)state;
     set_nodes("Vvv");
     assert_int_equal(corosync_restore(&c.r, NULL, false, &text), ERR_SUCCESS);
     history_error = -ENOSPC;
@@ -371,11 +356,10 @@ static void test_restore(void **state)
     assert_int_equal(histories, 0);
 }
 
-static void test_module_that_cannot_be_used(void **state)
+static void test_module_that_cannot_be_used(void **)
 {
     const struct group_methods *methods = NULL;
     _cleanup_free_ char *missing = NULL, *other = NULL;
-    (void)state;
     assert_int_equal(group_load("/nowhere/module.so", &methods, &missing), -ENOENT);
     assert_non_null(strstr(missing, "; install the package clusport-pacemaker"));
     assert_int_equal(group_load("libjansson.so.4", &methods, &other), -ELIBBAD);

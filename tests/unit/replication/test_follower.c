@@ -102,15 +102,13 @@ static void assert_state(uint64_t promised, uint64_t followed, uint64_t last, ui
     assert_int_equal(m.voters.count, voters);
 }
 
-static void test_state_has_the_pending_entries(void **state)
+static void test_state_has_the_pending_entries(void **)
 {
-    (void)state;
     assert_state(EPOCH, EPOCH, PUBLISHED + 2, 77, 3);
 }
 
-static void test_pending_entries_are_replaced(void **state)
+static void test_pending_entries_are_replaced(void **)
 {
-    (void)state;
     begin_epoch_of_node_2();
     assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED, NULL), 0);
     assert_true(n.write->cut && !n.write->entries && n.write->promised == NEW_EPOCH);
@@ -118,10 +116,9 @@ static void test_pending_entries_are_replaced(void **state)
     assert_state(NEW_EPOCH, NEW_EPOCH, PUBLISHED, 77, 2);
 }
 
-static void test_only_the_primary_is_followed(void **state)
+static void test_only_the_primary_is_followed(void **)
 {
     struct entry e = entry_of(NEW_EPOCH, NULL);
-    (void)state;
     elect_node_2();
     say_promise(&n, 3, NEW_EPOCH); /* before its STATE */
     say_promise(&n, 2, EPOCH);
@@ -169,11 +166,10 @@ static void elect_node_2_without_node_1(void)
     assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED, NULL), 0);
 }
 
-static void test_no_leader_is_followed_beside_an_old_release(void **state)
+static void test_no_leader_is_followed_beside_an_old_release(void **)
 {
     const uint32_t members[] = {1, 2, 3};
     const struct message old = {.type = MESSAGE_HELLO};
-    (void)state;
     assert_int_equal(replica_members(n.replica, members, 3), 0);
     elect_node_2_without_node_1();
     say(&n, 3, old);
@@ -189,10 +185,9 @@ static void test_no_leader_is_followed_beside_an_old_release(void **state)
     assert_true(info_of(&n).must_rejoin);
 }
 
-static void test_newer_formats_are_refused(void **state)
+static void test_newer_formats_are_refused(void **)
 {
     struct entry newer = entry_of(EPOCH, NULL), first = entry_of(EPOCH, &newer);
-    (void)state;
     newer.head.format = REPLICATION_FORMAT + 1;
     begin_epoch_of_node_2();
     assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED, &first), -EPROTONOSUPPORT);
@@ -205,9 +200,8 @@ static void test_newer_formats_are_refused(void **state)
 }
 
 /* The primary has published an entry that is pending here. */
-static void test_known_entry_needs_no_copy(void **state)
+static void test_known_entry_needs_no_copy(void **)
 {
-    (void)state;
     begin_epoch_of_node_2();
     replica_hold(n.replica);
     assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED + 1, NULL), 0);
@@ -217,10 +211,9 @@ static void test_known_entry_needs_no_copy(void **state)
 }
 
 /* The pending entry has the same number, but another epoch. The copy is ahead of the messages. */
-static void test_other_entry_needs_a_copy(void **state)
+static void test_other_entry_needs_a_copy(void **)
 {
     struct entry e = entry_of(NEW_EPOCH, NULL);
-    (void)state;
     begin_epoch_of_node_2();
     assert_int_equal(tell(&n, 2,
                           (struct message){.type = MESSAGE_FOLLOW,
@@ -248,9 +241,8 @@ static void test_other_entry_needs_a_copy(void **state)
 }
 
 /* A STATE that could not be made is sent with the next event. */
-static void test_state_without_memory(void **state)
+static void test_state_without_memory(void **)
 {
-    (void)state;
     const struct message hello = {.type = MESSAGE_HELLO, .keeps_leader = true};
     _cleanup_(buffer_fini) struct buffer last = {0};
     assert_int_equal(message_encode(&hello, &last), 0);
@@ -274,7 +266,7 @@ static int decode_encoded(const struct message *m, size_t cut, struct message *r
     return r;
 }
 
-static void test_limits_of_messages(void **state)
+static void test_limits_of_messages(void **)
 {
     struct entry *entries = calloc(1025, sizeof(*entries));
     struct message m = {.type = MESSAGE_STATE,
@@ -283,7 +275,6 @@ static void test_limits_of_messages(void **state)
                    got;
     _cleanup_(buffer_fini) struct buffer b = {0};
     struct entry_head head;
-    (void)state;
     assert_int_equal(decode_encoded(&m, 0, &got), 0);
     assert_true(got.voters.count == MAX_VOTERS && got.misses_journal && !got.formed &&
                 !got.can_lead);

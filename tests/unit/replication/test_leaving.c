@@ -14,10 +14,9 @@
 
 static struct test_request first;
 
-static void a_node_with_a_failing_disk_returns_ever_later(void **state)
+static void a_node_with_a_failing_disk_returns_ever_later(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     nodes_pass_ms(SECOND); /* it applies all entries, so that only the test write decides */
     nodes_settle();
     n->write_error = n->test_error = -EIO;
@@ -45,14 +44,13 @@ static void a_node_with_a_failing_disk_returns_ever_later(void **state)
     assert_away(n, "waits for");
 }
 
-static void a_node_that_fails_rarely_returns_soon(void **state)
+static void a_node_that_fails_rarely_returns_soon(void **)
 {
     static const struct {
         unsigned seconds_between_failures, seconds_out;
     } cases[] = {{2, 1}, {63, 2}, {63, 4}, {64, 1}, {2, 2}};
     struct test_node *n = node_after(nodes_start(3));
     uint64_t failed_us = frozen_clock_us();
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         failed_us += cases[i].seconds_between_failures * 1000000ull;
         nodes_pass_ms((failed_us - frozen_clock_us()) / 1000);
@@ -63,10 +61,9 @@ static void a_node_that_fails_rarely_returns_soon(void **state)
 }
 
 /* The node starts over from its journal, which no job may be writing then. */
-static void a_node_returns_only_when_its_disk_is_idle(void **state)
+static void a_node_returns_only_when_its_disk_is_idle(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     nodes_settle();
     pthread_mutex_lock(&n->disk);
     node_write(leader, 10);
@@ -85,10 +82,9 @@ static void a_node_returns_only_when_its_disk_is_idle(void **state)
 }
 
 /* The service of nodes.c checks the order, and that a large batch is applied before it is published. */
-static void a_slow_node_publishes_each_entry_once(void **state)
+static void a_slow_node_publishes_each_entry_once(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     nodes_settle();
     pthread_mutex_lock(&n->disk);
     for (int i = 0; i < 5; i++)
@@ -110,11 +106,10 @@ static void a_slow_node_publishes_each_entry_once(void **state)
     assert_int_equal(nodes_await_leader()->revision, 7);
 }
 
-static void a_node_joins_again_when_corosync_is_back(void **state)
+static void a_node_joins_again_when_corosync_is_back(void **)
 {
     struct test_node *n = nodes_start(3);
     const unsigned joins = n->joins;
-    (void)state;
     n->join_error = -ECONNREFUSED;
     node_lose_corosync(n);
     AWAIT(n->joins == joins + 1);
@@ -122,14 +117,13 @@ static void a_node_joins_again_when_corosync_is_back(void **state)
     assert_int_equal(nodes_await_leader()->revision, 1);
 }
 
-static void a_node_with_an_old_version_stays_out(void **state)
+static void a_node_with_an_old_version_stays_out(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
     _cleanup_(buffer_fini) struct buffer out = {0};
     struct journal *reader = open_journal(n->path, &(struct journal_options){.read_only = true});
     struct journal_place place;
     struct entry e = {.head.format = REPLICATION_FORMAT + 1};
-    (void)state;
     node_write(n, 10);
     assert_int_equal(journal_get_place(reader, &place), 0);
     message_encode(
@@ -146,10 +140,9 @@ static void a_node_with_an_old_version_stays_out(void **state)
     assert_recover(n, RECOVER_JOIN, ERR_INVALID_STATE, "not agreed");
 }
 
-static void a_node_with_a_damaged_or_longer_journal_stays_out(void **state)
+static void a_node_with_a_damaged_or_longer_journal_stays_out(void **)
 {
     struct test_node *n = &nodes[0];
-    (void)state;
     configured_count = 1;
     for (unsigned is_damaged = 0; is_damaged <= 1; is_damaged++) {
         failing_function = "journal_read_tail";
@@ -164,10 +157,9 @@ static void a_node_with_a_damaged_or_longer_journal_stays_out(void **state)
     }
 }
 
-static void a_failed_sync_ends_the_service(void **state)
+static void a_failed_sync_ends_the_service(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader), *other = node_after(n);
-    (void)state;
     n->write_error = -ENOTRECOVERABLE;
     node_write(leader, 10);
     AWAIT(n->fatal_error == -ENOTRECOVERABLE);
@@ -180,12 +172,11 @@ static void a_failed_sync_ends_the_service(void **state)
     assert_int_equal(other->fatal_error, -ENOTRECOVERABLE);
 }
 
-static void unknown_messages_are_skipped_and_damaged_ones_interrupt(void **state)
+static void unknown_messages_are_skipped_and_damaged_ones_interrupt(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
     _cleanup_(buffer_fini) struct buffer later = {0};
     const unsigned joins = n->joins;
-    (void)state;
     buffer_append_u32(&later, 99);
     node_inject(n, leader, &later);
     node_write(n, 10);
@@ -198,10 +189,9 @@ static void unknown_messages_are_skipped_and_damaged_ones_interrupt(void **state
     assert_int_equal(n->revision, 2);
 }
 
-static void a_refused_copy_is_requested_again(void **state)
+static void a_refused_copy_is_requested_again(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     const unsigned restarts = n->restarts;
     node_stop(n);
     leader->row_type = OBJECT_GROUP;
@@ -239,10 +229,9 @@ static void a_refused_copy_is_requested_again(void **state)
 }
 
 /* A node that returns gets only what it lacks, and does not restart for it. */
-static void a_copy_has_only_the_missing_entries(void **state)
+static void a_copy_has_only_the_missing_entries(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     node_write(n, 50000);
     AWAIT(node_applied_revision(n) == 1);
     node_stop(n);
@@ -260,11 +249,10 @@ static void a_copy_has_only_the_missing_entries(void **state)
 }
 
 /* A copy replaces the tail. The test queues the part itself, because a node asks for a copy only when it is idle. */
-static void an_import_waits_until_all_entries_are_written_and_applied(void **state)
+static void an_import_waits_until_all_entries_are_written_and_applied(void **)
 {
     struct test_node *n = nodes_start(1);
     struct corosync_replication *c = corosync_of(n->r);
-    (void)state;
     node_write(n, 10);
     pthread_mutex_lock(&n->disk);
     AWAIT(has_running_job(c)); /* it applies the first entry */
@@ -278,18 +266,16 @@ static void an_import_waits_until_all_entries_are_written_and_applied(void **sta
     assert_int_equal(n->copied_at, 2);
 }
 
-static void a_node_without_a_thread_does_not_start(void **state)
+static void a_node_without_a_thread_does_not_start(void **)
 {
-    (void)state;
     failing_function = "worker_create";
     failing_error = -EAGAIN;
     assert_int_equal(node_try_start(&nodes[0]), -EAGAIN);
 }
 
-static void a_node_needs_the_configuration_only_once(void **state)
+static void a_node_needs_the_configuration_only_once(void **)
 {
     struct test_node *n = &nodes[0];
-    (void)state;
     configured_count = 1;
     n->configuration_error = -EIO;
     node_start(n);
@@ -305,10 +291,9 @@ static void a_node_needs_the_configuration_only_once(void **state)
 }
 
 /* The service learns of a full disk with each batch. A leader without peers has no node to yield to. */
-static void a_lone_node_reports_its_disk_and_reloads_by_a_restart(void **state)
+static void a_lone_node_reports_its_disk_and_reloads_by_a_restart(void **)
 {
     struct test_node *n = nodes_start(1);
-    (void)state;
     node_write(n, 10);
     AWAIT(node_applied_revision(n) == 1);
     assert_int_equal(n->room, JOURNAL_HAS_ROOM);
@@ -323,11 +308,10 @@ static void a_lone_node_reports_its_disk_and_reloads_by_a_restart(void **state)
 }
 
 /* Only the primary announces that it leads. */
-static void another_node_cannot_claim_the_lead(void **state)
+static void another_node_cannot_claim_the_lead(void **)
 {
     struct test_node *n = nodes_start(3);
     _cleanup_(buffer_fini) struct buffer leads = {0};
-    (void)state;
     node_move(n, 1);
     nodes_pass_ms(SECOND);
     buffer_append_u32(&leads, MESSAGE_LEADS);
@@ -339,10 +323,9 @@ static void another_node_cannot_claim_the_lead(void **state)
 }
 
 /* The service ends while committed entries wait for the disk, and the next one finds them. */
-static void a_node_stops_with_a_large_batch_on_its_way(void **state)
+static void a_node_stops_with_a_large_batch_on_its_way(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     node_request(leader, 200000, &first);
     AWAIT(corosync_of(n->r)->jobs.unpublished);
     node_stop(n);
@@ -351,10 +334,9 @@ static void a_node_stops_with_a_large_batch_on_its_way(void **state)
     assert_int_equal(nodes_await_leader()->revision, 1);
 }
 
-static void a_node_without_corosync_says_so(void **state)
+static void a_node_without_corosync_says_so(void **)
 {
     struct test_node *n = &nodes[0];
-    (void)state;
     configured_count = 1;
     n->join_error = -ECONNREFUSED;
     n->lacks_corosync = true;
@@ -372,10 +354,9 @@ static void await_return_after_error(struct test_node *n, unsigned seconds)
 }
 
 /* After each error the node leaves, and starts over from its journal. */
-static void a_node_that_cannot_read_its_journal_or_encode_tries_again(void **state)
+static void a_node_that_cannot_read_its_journal_or_encode_tries_again(void **)
 {
     struct test_node *n = &nodes[0];
-    (void)state;
     configured_count = 1;
     failing_function = "journal_read_tail";
     node_start(n);
@@ -393,10 +374,9 @@ static void a_node_that_cannot_read_its_journal_or_encode_tries_again(void **sta
 }
 
 /* Its service gets the batch that it has missed, once, with the journal. */
-static void a_follower_that_cannot_decode_a_batch_tries_again(void **state)
+static void a_follower_that_cannot_decode_a_batch_tries_again(void **)
 {
     struct test_node *leader = nodes_start(3);
-    (void)state;
     failing_function = "journal_batch_decode";
     node_write(leader, 10);
     struct test_node *a = node_after(leader), *b = node_after(a);

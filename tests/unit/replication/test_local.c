@@ -54,9 +54,8 @@ static void store_changes(uint64_t first, uint64_t count)
     the.r->methods->store(the.r, &the.batch, the.seeks_room);
 }
 
-static void on_stored(void *context, int result, enum journal_room room)
+static void on_stored(void *, int result, enum journal_room room)
 {
-    (void)context;
     the.room = room;
     the.is_storing = false;
     the.result = result;
@@ -66,23 +65,20 @@ static void on_stored(void *context, int result, enum journal_room room)
         store_changes(the.batch.last_revision + 1, 1);
 }
 
-static void on_load(void *context)
+static void on_load(void *)
 {
-    (void)context;
     assert_false(the.is_storing);
     the.loads++;
 }
 
-static void on_ended(void *context, int error, enum replication_end end)
+static void on_ended(void *, int error, enum replication_end end)
 {
-    (void)context;
     assert_true(error == -ENOTRECOVERABLE && end == END_SERVICE);
     the.ends++;
 }
 
-static void on_execute(void *context, uint64_t number, const struct model_command *command)
+static void on_execute(void *, uint64_t number, const struct model_command *)
 {
-    (void)context, (void)command;
     the.asking->number = number;
 }
 
@@ -93,9 +89,8 @@ static void on_answered(struct replication_request *base, uint32_t code, const c
     q->has_reason = strcmp(reason, "why") == 0;
 }
 
-static void on_failed(struct replication_request *base, uint32_t error, const char *reason)
+static void on_failed(struct replication_request *base, uint32_t error, const char *)
 {
-    (void)reason;
     container_of(base, struct request, base)->error = error;
 }
 
@@ -121,9 +116,8 @@ static void await_stored(void)
         run_loop();
 }
 
-static void answers_come_with_their_batch(void **state)
+static void answers_come_with_their_batch(void **)
 {
-    (void)state;
     const struct request *late = ask(0, 0), *first = ask(1, 11);
     store_changes(1, 1);
     assert_false(the.r->methods->has_answers(the.r));
@@ -138,9 +132,8 @@ static void answers_come_with_their_batch(void **state)
     assert_int_equal(sd_event_run(the.loop, 0), 0);
 }
 
-static void a_reload_waits_for_the_commit_and_fails_the_rest(void **state)
+static void a_reload_waits_for_the_commit_and_fails_the_rest(void **)
 {
-    (void)state;
     const struct request *stored = ask(0, 11);
     store_changes(1, 1);
     const struct request *answered = ask(1, 12), *open = ask(2, 0);
@@ -158,9 +151,8 @@ static void a_reload_waits_for_the_commit_and_fails_the_rest(void **state)
 }
 
 /* Either the first commit has not begun at the end, or the one that follows it. */
-static void the_end_reports_no_batch_that_is_not_stored(void **state)
+static void the_end_reports_no_batch_that_is_not_stored(void **)
 {
-    (void)state;
     the.keeps_storing = true;
     store_changes(1, 1);
     const struct request *answered = ask(0, 11), *open = ask(1, 0);
@@ -170,7 +162,7 @@ static void the_end_reports_no_batch_that_is_not_stored(void **state)
     assert_int_equal(open->error, ERR_RPC_S_CALL_FAILED);
 }
 
-static void a_failed_commit_fails_its_requests(void **state)
+static void a_failed_commit_fails_its_requests(void **)
 {
     static const struct {
         int commit_error, test_error;
@@ -179,7 +171,6 @@ static void a_failed_commit_fails_its_requests(void **state)
     } cases[] = {{-ENOSPC, 0, false, ERR_DISK_FULL},         {-EDQUOT, 0, true, ERR_DISK_FULL},
                  {-ENOMEM, 0, false, ERR_NOT_ENOUGH_MEMORY}, {-EIO, 0, false, ERR_IO_DEVICE},
                  {0, -ENOSPC, true, ERR_DISK_FULL},          {0, -ENOSPC, false, 0}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const struct request *q = ask(0, 11);
         the.commit_error = cases[i].commit_error;
@@ -196,10 +187,9 @@ static void a_failed_commit_fails_its_requests(void **state)
 }
 
 /* It is unknown whether the batch is on disk. */
-static void a_failed_sync_ends_the_service(void **state)
+static void a_failed_sync_ends_the_service(void **)
 {
     const struct request *q = ask(0, 11);
-    (void)state;
     the.commit_error = -ENOTRECOVERABLE;
     store_changes(1, 1);
     const struct request *next = ask(1, 12);
@@ -212,9 +202,8 @@ static void a_failed_sync_ends_the_service(void **state)
     assert_int_equal(next->error, ERR_CLUSTER_NODE_SHUTTING_DOWN);
 }
 
-static void a_batch_with_only_a_row_is_stored(void **state)
+static void a_batch_with_only_a_row_is_stored(void **)
 {
-    (void)state;
     put_row(&the.batch, OBJECT_GROUP, "g", "{}");
     the.is_storing = true;
     the.r->methods->store(the.r, &the.batch, false);
@@ -223,12 +212,11 @@ static void a_batch_with_only_a_row_is_stored(void **state)
     assert_int_equal(the.result, 0);
 }
 
-static void there_are_no_other_nodes(void **state)
+static void there_are_no_other_nodes(void **)
 {
     const struct replication_methods *m = the.r->methods;
     _cleanup_(buffer_fini) struct buffer text = {0};
     const uint64_t history = journal_history(the.journal);
-    (void)state;
     m->fenced(the.r, 2, true);
     m->set_able(the.r, false);
     assert_int_equal(m->call(the.r, 2, "", 0, NULL), ERR_HOST_NODE_NOT_AVAILABLE);

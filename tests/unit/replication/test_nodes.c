@@ -16,10 +16,9 @@ static struct test_request first, second, third;
 
 /* ---- requests ---- */
 
-static void each_node_publishes_before_it_answers(void **state)
+static void each_node_publishes_before_it_answers(void **)
 {
     struct test_node *leader = nodes_start(3);
-    (void)state;
     assert_int_equal(leader->r->methods->leader(leader->r), leader->id);
     for (uint32_t i = 0; i < 3; i++) {
         assert_int_equal(nodes[i].met, 14u & ~(2u << i));
@@ -35,10 +34,9 @@ static void each_node_publishes_before_it_answers(void **state)
 }
 
 /* A backup and readers that are behind see only the journal's tables. */
-static void entries_are_applied_after_64_others_or_20_ms(void **state)
+static void entries_are_applied_after_64_others_or_20_ms(void **)
 {
     struct test_node *n = nodes_start(1);
-    (void)state;
     nodes_pass_ms(SECOND);
     nodes_settle();
     for (uint64_t i = 1; i <= 65; i++) {
@@ -54,10 +52,9 @@ static void entries_are_applied_after_64_others_or_20_ms(void **state)
     AWAIT(node_applied_revision(n) == 66);
 }
 
-static void an_answer_waits_for_its_own_batch(void **state)
+static void an_answer_waits_for_its_own_batch(void **)
 {
     struct test_node *leader = nodes_start(3);
-    (void)state;
     node_request(leader, SIZE_HELD, &third);
     node_request(leader, 10, &first);
     AWAIT(leader->is_storing);
@@ -75,11 +72,10 @@ static void an_answer_waits_for_its_own_batch(void **state)
 }
 
 /* Neither the requests nor the stored answers grow while an older request waits. */
-static void answers_are_forgotten(void **state)
+static void answers_are_forgotten(void **)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
     size_t request_size = 0;
-    (void)state;
     for (int i = 0; i < 24; i++) {
         if (i == 12)
             node_request(n, SIZE_HELD, &first);
@@ -92,11 +88,10 @@ static void answers_are_forgotten(void **state)
     assert_int_equal(n->sent_size, request_size);
 }
 
-static void large_batches_arrive_although_the_group_is_busy(void **state)
+static void large_batches_arrive_although_the_group_is_busy(void **)
 {
     struct test_node *leader = nodes_start(3);
     const unsigned joins = leader->joins;
-    (void)state;
     leader->send_error = -EAGAIN;
     node_write(node_after(leader), 1100000);
     node_write(leader, 33000);
@@ -109,11 +104,10 @@ static void large_batches_arrive_although_the_group_is_busy(void **state)
 }
 
 /* The node that asks misses the answer, and gets it with a copy from the next leader. */
-static void a_new_leader_repeats_only_unanswered_requests(void **state)
+static void a_new_leader_repeats_only_unanswered_requests(void **)
 {
     struct test_node *leader = nodes_start(3), *asker = node_after(leader),
                      *next = node_after(asker);
-    (void)state;
     next->executed = 0;
     node_request(asker, SIZE_HELD, &second);
     node_request(asker, 10, &first);
@@ -139,11 +133,10 @@ static void a_new_leader_repeats_only_unanswered_requests(void **state)
 
 /* ---- the leader ---- */
 
-static void a_slow_election_is_no_loss_of_quorum(void **state)
+static void a_slow_election_is_no_loss_of_quorum(void **)
 {
     struct test_node *leader = nodes_start(3), *asker = node_after(leader),
                      *slow = node_after(asker);
-    (void)state;
     nodes_settle();
     pthread_mutex_lock(&slow->disk);
     node_stop(leader);
@@ -157,10 +150,9 @@ static void a_slow_election_is_no_loss_of_quorum(void **state)
     AWAIT(first.is_answered);
 }
 
-static void requests_wait_for_a_leader_and_then_fail(void **state)
+static void requests_wait_for_a_leader_and_then_fail(void **)
 {
     struct test_node *n = nodes_start(3);
-    (void)state;
     const unsigned loads = n->loads;
     node_move(n, 1);
     AWAIT(!n->leads);
@@ -186,10 +178,9 @@ static void requests_wait_for_a_leader_and_then_fail(void **state)
     assert_int_equal(n->revision, 1);
 }
 
-static void the_survivor_of_two_continues_after_fencing(void **state)
+static void the_survivor_of_two_continues_after_fencing(void **)
 {
     struct test_node *n = nodes_start(2), *other = node_after(n);
-    (void)state;
     assert_needed(n, other->id, "its clusportd still runs");
     node_write(n, 10);
     node_move(other, 1);
@@ -204,10 +195,9 @@ static void the_survivor_of_two_continues_after_fencing(void **state)
     assert_ptr_equal(nodes_await_leader(), other);
 }
 
-static void the_survivor_of_two_continues_if_corosync_has_the_other(void **state)
+static void the_survivor_of_two_continues_if_corosync_has_the_other(void **)
 {
     struct test_node *n = nodes_start(2);
-    (void)state;
     node_write(n, 10);
     node_move(node_after(n), 1);
     nodes_pass_ms(SECOND);
@@ -220,10 +210,9 @@ static void set_able(struct test_node *n, bool is_able)
     n->r->methods->set_able(n->r, is_able);
 }
 
-static void a_node_that_cannot_work_leads_only_if_none_can(void **state)
+static void a_node_that_cannot_work_leads_only_if_none_can(void **)
 {
     struct test_node *a = nodes_start(2), *b = node_after(a);
-    (void)state;
     set_able(a, false);
     AWAIT(b->leads);
     assert_ptr_equal(nodes_await_leader(), b);
@@ -247,10 +236,9 @@ static void a_node_that_cannot_work_leads_only_if_none_can(void **state)
     assert_int_equal(able->joins, joins);
 }
 
-static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **state)
+static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **)
 {
     struct test_node *a = nodes_start(2), *b = node_after(a);
-    (void)state;
     node_stop(b);
     node_write(a, 10);
     set_able(a, false);
@@ -263,10 +251,9 @@ static void a_longer_journal_does_not_keep_the_lead_without_pacemaker(void **sta
 
 /* ---- the administrator ---- */
 
-static void the_first_start_waits_for_a_majority(void **state)
+static void the_first_start_waits_for_a_majority(void **)
 {
     struct test_node *n = &nodes[0];
-    (void)state;
     configured_count = 3;
     node_start(n);
     AWAIT(node_describes(n, "\"node1\",\"state\":\"catching up\""));
@@ -282,9 +269,8 @@ static void the_first_start_waits_for_a_majority(void **state)
     assert_needed(leader, 2, "disable --now clusportd' on node2");
 }
 
-static void a_removed_node_loses_its_vote(void **state)
+static void a_removed_node_loses_its_vote(void **)
 {
-    (void)state;
     nodes_start(3);
     node_stop(&nodes[2]);
     struct test_node *leader = nodes_await_leader();
@@ -299,9 +285,8 @@ static void a_removed_node_loses_its_vote(void **state)
     AWAIT(!node_describes(leader, "absent"));
 }
 
-static void a_follower_reads_the_changed_node_list(void **state)
+static void a_follower_reads_the_changed_node_list(void **)
 {
-    (void)state;
     struct test_node *leader = nodes_start(2), *follower = node_after(leader);
     configured_count = 3;
     node_report_ring(follower);
@@ -313,12 +298,11 @@ static void a_follower_reads_the_changed_node_list(void **state)
     AWAIT(!node_describes(follower, "node3"));
 }
 
-static void too_many_nodes_are_cut(void **state)
+static void too_many_nodes_are_cut(void **)
 {
     struct test_node *n = nodes_start(1);
     uint32_t members[MAX_VOTERS + 1];
     struct replica_info info;
-    (void)state;
     for (uint32_t i = 0; i < ARRAY_SIZE(members); i++)
         members[i] = i + 1;
     configured_count = GROUP_MAX_NODES + 1;
@@ -328,10 +312,9 @@ static void too_many_nodes_are_cut(void **state)
     assert_int_equal(corosync_of(n->r)->membership.configured_count, GROUP_MAX_NODES);
 }
 
-static void new_disks_wait_for_the_last_journal(void **state)
+static void new_disks_wait_for_the_last_journal(void **)
 {
     struct test_node *old = &nodes[0], *n = &nodes[1];
-    (void)state;
     node_write(nodes_start(3), 10);
     nodes_await_leader();
     for (size_t i = 0; i < 3; i++)
@@ -377,22 +360,19 @@ static void assert_nodes_stay_out_beside(const struct message *greeting)
     node_write(nodes_await_leader(), 10);
 }
 
-static void nodes_stay_out_beside_release_1_3(void **state)
+static void nodes_stay_out_beside_release_1_3(void **)
 {
-    (void)state;
     assert_nodes_stay_out_beside(&(struct message){.type = MESSAGE_HELLO, .says_hello = true});
 }
 
-static void nodes_stay_out_beside_release_1_2(void **state)
+static void nodes_stay_out_beside_release_1_2(void **)
 {
-    (void)state;
     assert_nodes_stay_out_beside(&(struct message){.type = MESSAGE_STATE, .format = 1});
 }
 
 static void a_recovered_history_replaces_the_old_one(void **state)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
-    (void)state;
     node_write(n, 10);
     AWAIT(node_applied_revision(n) == 1);
     assert_recover(n, RECOVER_JOIN, ERR_INVALID_STATE, "nothing to do");
@@ -439,11 +419,10 @@ static struct test_call {
     size_t size;
 } calls[257];
 
-static void on_call_answered(struct replication_call *base, uint32_t code, const void *answer,
+static void on_call_answered(struct replication_call *base, uint32_t code, const void *,
                              size_t size)
 {
     struct test_call *q = container_of(base, struct test_call, base);
-    (void)answer;
     q->answers++;
     q->code = code;
     q->size = size;
@@ -457,10 +436,9 @@ static uint32_t ask(uint32_t node, size_t size, struct test_call *q)
     return nodes[0].r->methods->call(nodes[0].r, node, zeroes, size, &q->base);
 }
 
-static void questions_reach_one_node_within_limits(void **state)
+static void questions_reach_one_node_within_limits(void **)
 {
     struct test_node *n = &nodes[1];
-    (void)state;
     nodes_start(3);
     assert_int_equal(ask(4, 1, calls), ERR_HOST_NODE_NOT_AVAILABLE);
     assert_int_equal(ask(2, REPLICATION_CALL_MAX + 1, calls), ERR_NOT_ENOUGH_QUOTA);
@@ -494,11 +472,10 @@ static void pass_seconds(unsigned count)
     nodes_settle();
 }
 
-static void states_are_stale_while_the_leader_lags(void **state)
+static void states_are_stale_while_the_leader_lags(void **)
 {
     struct test_node *leader = nodes_start(3), *other = node_after(leader);
     struct test_request q;
-    (void)state;
     other->r->methods->set_lagging(other->r, true);
     pass_seconds(20);
     assert_int_equal(node_request(other, SIZE_HELD, &q), 0);
@@ -517,10 +494,9 @@ static void states_are_stale_while_the_leader_lags(void **state)
     node_write(other, 10);
 }
 
-static void states_are_stale_while_the_leader_is_silent(void **state)
+static void states_are_stale_while_the_leader_is_silent(void **)
 {
     struct test_node *leader = nodes_start(2), *other = node_after(leader);
-    (void)state;
     nodes_settle();
     leader->side = 1; /* unlike node_move(), this leaves the members as they are */
     pass_seconds(14);
@@ -532,11 +508,10 @@ static void states_are_stale_while_the_leader_is_silent(void **state)
     node_write(other, 10);
 }
 
-static void requests_outlast_a_wait_of_corosync(void **state)
+static void requests_outlast_a_wait_of_corosync(void **)
 {
     struct test_node *leader = nodes_start(3), *other = node_after(leader);
     struct test_request early, late;
-    (void)state;
     node_report_ring(&nodes[0]);
     nodes_wait_for(&nodes[2]);
     assert_int_equal(node_request(leader, 10, &early), 0);
@@ -553,11 +528,10 @@ static void requests_outlast_a_wait_of_corosync(void **state)
         assert_true(!n->was_away && n->wait.ended_ns > 0 && !n->wait.has_new_members);
 }
 
-static void a_wait_may_end_with_another_leader(void **state)
+static void a_wait_may_end_with_another_leader(void **)
 {
     struct test_node *leader = nodes_start(3), *other = node_after(leader);
     struct test_request q;
-    (void)state;
     nodes_wait_for(leader);
     node_move(leader, 1);
     assert_int_equal(node_request(other, 10, &q), 0);
@@ -569,11 +543,10 @@ static void a_wait_may_end_with_another_leader(void **state)
     assert_non_null(strstr(leader->away, "a majority"));
 }
 
-static void an_overdue_membership_is_a_fault(void **state)
+static void an_overdue_membership_is_a_fault(void **)
 {
     struct test_node *leader = nodes_start(2), *other = node_after(leader);
     struct test_request q;
-    (void)state;
     nodes_wait_for(leader);
     assert_int_equal(node_request(other, 10, &q), 0);
     pass_seconds(MEMBERSHIP_S + 4);

@@ -22,17 +22,15 @@ static struct {
     } asked[3];
 } the;
 
-static void on_send(void *context, struct buffer *message)
+static void on_send(void *, struct buffer *message)
 {
-    (void)context;
     buffer_fini(&the.sent);
     the.sent = *message;
     *message = (struct buffer){0};
 }
 
-static void on_serve(void *context, uint64_t number, const void *question, size_t size)
+static void on_serve(void *, uint64_t number, const void *question, size_t size)
 {
-    (void)context;
     the.number = number;
     snprintf(the.question, sizeof(the.question), "%.*s", (int)size, (const char *)question);
 }
@@ -61,9 +59,8 @@ static void deliver(uint32_t from, size_t cut)
     assert_true(calls_receive(the.calls, from, the.sent.data, the.sent.size - cut));
 }
 
-static void test_question_and_answer(void **state)
+static void test_question_and_answer(void **)
 {
-    (void)state;
     for (int i = 0; i < 300; i++) { /* more than may wait at a time */
         the.number = 0;
         assert_int_equal(ask(0, 1), 0);
@@ -83,9 +80,8 @@ static void test_question_and_answer(void **state)
     assert_false(calls_receive(the.calls, 1, "\1\0\0\0\1\0\0\0", 8));
 }
 
-static void test_each_question_has_ten_seconds(void **state)
+static void test_each_question_has_ten_seconds(void **)
 {
-    (void)state;
     for (uint32_t i = 0; i < 3; i++) {
         assert_int_equal(ask(i, 3 - i), 0);
         clock_run_ms(1000);
@@ -100,9 +96,8 @@ static void test_each_question_has_ten_seconds(void **state)
     assert_int_equal(the.asked[2].code, ERR_TIMEOUT);
 }
 
-static void test_age_of_the_oldest_question(void **state)
+static void test_age_of_the_oldest_question(void **)
 {
-    (void)state;
     for (uint32_t i = 0; i < 3; i++) {
         assert_int_equal(ask(i, i ? 2 : 3), 0);
         clock_run_ms(2000);
@@ -114,9 +109,8 @@ static void test_age_of_the_oldest_question(void **state)
     assert_int_equal(calls_oldest_usec(the.calls, 3), 0);
 }
 
-static void test_without_memory(void **state)
+static void test_without_memory(void **)
 {
-    (void)state;
     fail_allocation(1);
     assert_int_equal(ask(0, 2), ERR_NOT_ENOUGH_MEMORY);
     fail_allocation(1);
@@ -124,10 +118,9 @@ static void test_without_memory(void **state)
     assert_true(the.sent.size == 0 && clock_next_timer_ms() == UINT64_MAX);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
     static const struct replication_host host = {.serve = on_serve};
-    (void)state;
     memset(&the, 0, sizeof(the));
     assert_true(sd_event_new(&the.loop) >= 0);
     assert_int_equal(
@@ -138,9 +131,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     calls_destroy(the.calls);
     buffer_fini(&the.sent);
     sd_event_unref(the.loop);

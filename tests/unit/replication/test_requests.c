@@ -35,17 +35,15 @@ WRAP(int, journal_write, struct journal *j, const struct journal_write *w)
     return __real_journal_write(j, w);
 }
 
-static void on_send(void *context, struct buffer *message)
+static void on_send(void *, struct buffer *message)
 {
-    (void)context;
     assert_true(the.sent_count < ARRAY_SIZE(the.sent));
     the.sent[the.sent_count++] = *message;
     *message = (struct buffer){0};
 }
 
-static void on_execute(void *context, uint64_t number, const struct model_command *command)
+static void on_execute(void *, uint64_t number, const struct model_command *command)
 {
-    (void)context;
     assert_string_equal(command->object_id, "g");
     snprintf(the.ids[the.executed], sizeof(the.ids[0]), "%s", command->request_id);
     the.numbers[the.executed++] = number;
@@ -110,9 +108,8 @@ static void assert_row(const char *expected)
     assert_string_equal(strstr(the.batch.rows[0].json, "\"floor\""), expected);
 }
 
-static void test_answers_stay_until_they_are_confirmed(void **state)
+static void test_answers_stay_until_they_are_confirmed(void **)
 {
-    (void)state;
     for (size_t i = 0; i < 3; i++)
         ask_and_deliver(i);
     requests_answer(the.leader, the.numbers[1], 11, "why");
@@ -134,9 +131,8 @@ static void test_answers_stay_until_they_are_confirmed(void **state)
     assert_true(deliver(0) == 0 && deliver(1) == 0 && the.executed == 5);
 }
 
-static void test_next_leader_adopts_a_request(void **state)
+static void test_next_leader_adopts_a_request(void **)
 {
-    (void)state;
     ask_and_deliver(0);
     ask_and_deliver(1);
     assert_int_equal(requests_put_answers(the.leader, &the.batch, ++the.batch_count), 0);
@@ -150,9 +146,8 @@ static void test_next_leader_adopts_a_request(void **state)
     assert_row("\"floor\":1,\"answers\":[[1,10,\"\"]]}");
 }
 
-static void test_next_leader_knows_the_answers(void **state)
+static void test_next_leader_knows_the_answers(void **)
 {
-    (void)state;
     ask_and_deliver(0);
     requests_answer(the.leader, the.numbers[0], 10, NULL);
     make_answers();
@@ -178,9 +173,8 @@ static void test_next_leader_knows_the_answers(void **state)
 }
 
 /* The tokens of a service that has started again begin at 1. */
-static void test_answers_are_for_one_run_of_one_node(void **state)
+static void test_answers_are_for_one_run_of_one_node(void **)
 {
-    (void)state;
     for (size_t i = 0; i < 2; i++) {
         ask_and_deliver(i);
         requests_answer(the.leader, the.numbers[i], 10, NULL);
@@ -201,9 +195,8 @@ static void test_answers_are_for_one_run_of_one_node(void **state)
     assert_true(the.requests[0].code == 0 && the.requests[1].code == 0);
 }
 
-static void test_own_requests_of_the_leader(void **state)
+static void test_own_requests_of_the_leader(void **)
 {
-    (void)state;
     assert_int_equal(ask(the.leader, 0, false), 0);
     assert_int_equal(the.executed, 0);
     assert_int_equal(requests_send_again(the.leader), 0);
@@ -224,9 +217,8 @@ static void test_own_requests_of_the_leader(void **state)
     assert_true(the.sent_count == 2 && !requests_have_answers(the.leader));
 }
 
-static void test_damaged_messages_and_rows(void **state)
+static void test_damaged_messages_and_rows(void **)
 {
-    (void)state;
     assert_int_equal(ask(the.asker, 0, true), 0);
     assert_int_equal(requests_receive(the.leader, 2, the.sent[0].data, 31), -EBADMSG);
     assert_int_equal(requests_receive(the.leader, 2, the.sent[0].data, 34), 0);
@@ -243,10 +235,9 @@ static void test_damaged_messages_and_rows(void **state)
 }
 
 /* A request that could not be taken is not sent later. One that the leader cannot note is not carried out. */
-static void test_requests_without_memory(void **state)
+static void test_requests_without_memory(void **)
 {
     int r = -ENOMEM;
-    (void)state;
     for (unsigned n = 1; r < 0; n++) {
         fail_allocation(n);
         r = ask(the.asker, 0, true);
@@ -299,13 +290,12 @@ static void assert_disk(const char *expected)
     assert_string_equal((char *)text.data, expected);
 }
 
-static void test_disk_has_what_was_written(void **state)
+static void test_disk_has_what_was_written(void **)
 {
     struct entry third = {.number = 3, .head.epoch = 4},
                  second = {.next = &third, .number = 2, .head = {3, 1, {.count = 2}}},
                  first = {.next = &second, .number = 1, .head.epoch = 2};
     const uint64_t history = journal_history(the.journal);
-    (void)state;
     make_batch(&the.batch, 1, 7, 10);
     assert_int_equal(journal_batch_encode(&the.batch, &first.batch), 0);
     assert_int_equal(corosync_write(the.journal, 0, &(struct replica_write){5, 4, false, &first}),

@@ -192,8 +192,7 @@ static const rpc_handler_fn private_handlers[PRIVATE_OPNUM_COUNT] = {
 static const struct rpc_service services[] = {{&rpc_cmrp, cmrp_handlers},
                                               {&rpc_private, private_handlers}};
 
-static int on_term(sd_event_source *source, _unused_ const struct signalfd_siginfo *info,
-                   _unused_ void *userdata)
+static int on_term(sd_event_source *source, const struct signalfd_siginfo *, void *)
 {
     return sd_event_exit(sd_event_source_get_event(source), 0);
 }
@@ -290,7 +289,7 @@ static int end_server(int how)
     return status;
 }
 
-int echo_server_stop(_unused_ void **state)
+int echo_server_stop(void **)
 {
     return echo.pid > 0 ? end_server(SIGTERM) : 0;
 }

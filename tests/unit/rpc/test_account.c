@@ -8,7 +8,7 @@
 static struct account *whole;
 static unsigned asked; /* number of calls of root_only() */
 
-static bool root_only(_unused_ void *context, const struct principal *client)
+static bool root_only(void *, const struct principal *client)
 {
     asked++;
     return client->privileged;
@@ -41,7 +41,7 @@ static void release_all(struct account *const *all)
     account_unref(whole);
 }
 
-static void shares(_unused_ void **state)
+static void shares(void **)
 {
     create_whole(80);
     struct account *a = process(7, 1), *b = process(7, 2), *c = process(8, 3),
@@ -61,7 +61,7 @@ static void shares(_unused_ void **state)
     release_all((struct account *[]){a, b, c, root, NULL});
 }
 
-static void the_trusted_come_first_then_those_who_took_least(_unused_ void **state)
+static void the_trusted_come_first_then_those_who_took_least(void **)
 {
     create_whole(80);
     struct account *heavy = process(7, 1), *light = process(8, 2), *root = process(0, 3),
@@ -81,7 +81,7 @@ static void the_trusted_come_first_then_those_who_took_least(_unused_ void **sta
     release_all((struct account *[]){heavy, light, root, second, NULL});
 }
 
-static void busy_time_halves_while_an_account_rests(_unused_ void **state)
+static void busy_time_halves_while_an_account_rests(void **)
 {
     create_whole(81);
     struct account *root = process(0, 1), *a = process(7, 2), *b = process(7, 3);
@@ -102,7 +102,7 @@ static void busy_time_halves_while_an_account_rests(_unused_ void **state)
 }
 
 /* There are enough accounts to share buckets of the table. */
-static void each_process_of_each_user_has_its_account(_unused_ void **state)
+static void each_process_of_each_user_has_its_account(void **)
 {
     static struct account *all[60][60];
     create_whole(80);

@@ -33,21 +33,18 @@ static struct rpc_client *client;
 static struct rpc_transport_methods breaking;
 static unsigned sends_left;
 
-static ssize_t send_and_break(struct rpc_transport *t, const void *data, size_t size, int fd)
+static ssize_t send_and_break(struct rpc_transport *, const void *, size_t size, int)
 {
-    (void)t, (void)data, (void)fd;
     if (sends_left == 0)
         return -EPIPE;
     sends_left--;
     return (ssize_t)MIN(size, (size_t)200); /* all of a bind, not all of a request */
 }
 
-static int connect_scripted(const char *address, unsigned timeout_ms, int cancel_fd,
-                            struct rpc_transport **ret)
+static int connect_scripted(const char *, unsigned timeout_ms, int, struct rpc_transport **ret)
 {
     const struct timeval limit = {.tv_usec = (long)timeout_ms * 1000};
     int ends[2];
-    (void)address, (void)cancel_fd;
     if (script[connections].error != 0)
         return script[connections].error;
     const unsigned i = connections++;
@@ -83,7 +80,7 @@ static void answer_bind(unsigned connection, const struct pdu_bind_ack *ack)
 }
 
 /* Each connection is accepted, and the service says no more. */
-static int set_up(_unused_ void **state)
+static int set_up(void **)
 {
     const struct pdu_bind_ack ack = {
         .max_sent = 5840, .max_received = 5840, .group = 1, .count = 2};
@@ -96,7 +93,7 @@ static int set_up(_unused_ void **state)
     return 0;
 }
 
-static int tear_down(_unused_ void **state)
+static int tear_down(void **)
 {
     rpc_client_unref(TAKE_PTR(client));
     for (unsigned i = 0; i < ARRAY_SIZE(script); i++) {
@@ -146,7 +143,7 @@ static void answer_name(unsigned connection, uint16_t fragment, uint32_t call)
     buffer_fini(&stub);
 }
 
-static void test_refusals(_unused_ void **state)
+static void test_refusals(void **)
 {
     char long_text[400], refusal[RPC_REFUSAL_SIZE + 1];
     const struct {
@@ -173,7 +170,7 @@ static void test_refusals(_unused_ void **state)
     }
 }
 
-static void test_no_connection(_unused_ void **state)
+static void test_no_connection(void **)
 {
     struct pdu_bind_ack ack = {.max_sent = 5840, .max_received = PDU_MIN_FRAGMENT - 1, .count = 2};
     buffer_clear(&script[0].answers);
@@ -192,7 +189,7 @@ static void test_no_connection(_unused_ void **state)
     assert_int_equal(try_connect(NULL), ERR_RPC_S_PROTOCOL_ERROR);
 }
 
-static void test_answer_in_pieces(_unused_ void **state)
+static void test_answer_in_pieces(void **)
 {
     answer_name(CALLS, PDU_RESPONSE_HEADER_SIZE + 8, 2);
     answer_name(CALLS, 5840, 3);
@@ -203,7 +200,7 @@ static void test_answer_in_pieces(_unused_ void **state)
 }
 
 /* ERROR_... SERVER_UNAVAILABLE says that the service got nothing of the request, CALL_FAILED that it may have carried it out. */
-static void test_broken_connections(_unused_ void **state)
+static void test_broken_connections(void **)
 {
     static const struct {
         bool is_closed;
@@ -225,7 +222,7 @@ static void test_broken_connections(_unused_ void **state)
     }
 }
 
-static void test_wrong_answers(_unused_ void **state)
+static void test_wrong_answers(void **)
 {
     for (unsigned i = 0; i < 4; i++) {
         struct buffer *b = &script[CALLS].answers;
@@ -247,7 +244,7 @@ static void test_wrong_answers(_unused_ void **state)
 }
 
 /* A service that hangs for long, and then answers again on another connection. */
-static void test_time_limit(_unused_ void **state)
+static void test_time_limit(void **)
 {
     const unsigned hangs = ARRAY_SIZE(script) - 2;
     answer_name(CALLS + hangs, 5840, 2);
@@ -260,13 +257,13 @@ static void test_time_limit(_unused_ void **state)
     assert_false(rpc_client_unresponsive(client));
 }
 
-static void *ask_in_thread(_unused_ void *argument)
+static void *ask_in_thread(void *)
 {
     return (void *)(uintptr_t)ask_name();
 }
 
 /* A client has 64 connections for calls. Further threads wait until a call gives up or the client is closed. */
-static void test_more_threads_than_connections(_unused_ void **state)
+static void test_more_threads_than_connections(void **)
 {
     for (unsigned is_closed = 0; is_closed < 2; is_closed++) {
         const struct rpc_client_options o = {
@@ -289,7 +286,7 @@ static void test_more_threads_than_connections(_unused_ void **state)
     }
 }
 
-static void test_idle_connections_are_used_again(_unused_ void **state)
+static void test_idle_connections_are_used_again(void **)
 {
     const struct rpc_client_options o = {.path = "", .cancel_fd = -1, .transports = scripted};
     assert_int_equal(rpc_client_connect(&o, &client), 0);
@@ -330,7 +327,7 @@ static void start_refused_calls(pthread_t threads[3])
     }
 }
 
-static void test_refused_calls_share_a_connection(_unused_ void **state)
+static void test_refused_calls_share_a_connection(void **)
 {
     struct buffer *b = &script[CALLS].answers;
     pthread_t threads[3];
@@ -343,7 +340,7 @@ static void test_refused_calls_share_a_connection(_unused_ void **state)
         assert_null(join_pthread(threads[i]));
 }
 
-static void test_refused_calls_end_with_the_service(_unused_ void **state)
+static void test_refused_calls_end_with_the_service(void **)
 {
     pthread_t threads[3];
     start_refused_calls(threads);
@@ -354,7 +351,7 @@ static void test_refused_calls_end_with_the_service(_unused_ void **state)
 }
 
 /* The only connection is closed when its call times out. */
-static void test_refused_calls_fail_without_a_connection(_unused_ void **state)
+static void test_refused_calls_fail_without_a_connection(void **)
 {
     script[CALLS + 1].error = -EACCES;
     connect_client();
@@ -365,7 +362,7 @@ static void test_refused_calls_fail_without_a_connection(_unused_ void **state)
     assert_int_equal(ask_name(), ERR_ACCESS_DENIED);
 }
 
-static void test_faults(_unused_ void **state)
+static void test_faults(void **)
 {
     static const uint32_t faults[][2] = {
         {NCA_CONTEXT_MISMATCH, ERR_INVALID_HANDLE},
@@ -385,7 +382,7 @@ static void test_faults(_unused_ void **state)
     assert_false(rpc_client_broken(client));
 }
 
-static void test_errors_of_connecting(_unused_ void **state)
+static void test_errors_of_connecting(void **)
 {
     static const int errors[][2] = {
         {EACCES, ERR_ACCESS_DENIED},           {EPERM, ERR_ACCESS_DENIED},
@@ -425,7 +422,7 @@ static struct pdu_header read_fragment(unsigned connection, uint8_t *fragment)
     return h;
 }
 
-static void test_what_a_client_sends(_unused_ void **state)
+static void test_what_a_client_sends(void **)
 {
     static uint8_t fragment[PDU_MAX_FRAGMENT];
     struct cmrp_ResourceControl a = {.input = {.data = fragment, .size = 2500}};
@@ -477,7 +474,7 @@ static uint32_t take_name(void *args)
     return answers_taken++ == 0 ? 0 : ERR_INVALID_DATA;
 }
 
-static void test_following_on_this_machine(_unused_ void **state)
+static void test_following_on_this_machine(void **)
 {
     static const uint32_t results[] = {0, ERR_INVALID_DATA, ERR_INVALID_HANDLE};
     answer_name(CALLS, 5840, 2);
@@ -494,7 +491,7 @@ static void test_following_on_this_machine(_unused_ void **state)
 }
 
 /* The other end of the socket pair shows whether the client still has the descriptor. */
-static void test_unwanted_descriptors_are_closed(_unused_ void **state)
+static void test_unwanted_descriptors_are_closed(void **)
 {
     struct buffer *b = &script[CALLS].answers;
     answer_name(CALLS, 5840, 2);
@@ -520,7 +517,7 @@ static void test_unwanted_descriptors_are_closed(_unused_ void **state)
     service->methods->destroy(service);
 }
 
-static void test_the_last_reference_ends_the_connections(_unused_ void **state)
+static void test_the_last_reference_ends_the_connections(void **)
 {
     uint8_t got[1000];
     answer_name(CALLS, 5840, 2);
@@ -535,7 +532,7 @@ static void test_the_last_reference_ends_the_connections(_unused_ void **state)
     }
 }
 
-static void test_the_address_chooses_the_transport(_unused_ void **state)
+static void test_the_address_chooses_the_transport(void **)
 {
     static const struct rpc_transport_type types[] = {
         {.prefix = "first:"}, {.prefix = "s:", .connect = connect_scripted}, {0}};
@@ -551,10 +548,9 @@ static void test_the_address_chooses_the_transport(_unused_ void **state)
 static struct buffer endless; /* the fragment that a service repeats for ever */
 static size_t endless_sent, endless_piece;
 
-static ssize_t receive_endlessly(struct rpc_transport *t, void *data, size_t size)
+static ssize_t receive_endlessly(struct rpc_transport *, void *data, size_t size)
 {
     const size_t at = endless_sent % endless.size;
-    (void)t;
     size = MIN(MIN(size, endless_piece), endless.size - at);
     memcpy(data, endless.data + at, size);
     endless_sent += size;
@@ -562,19 +558,17 @@ static ssize_t receive_endlessly(struct rpc_transport *t, void *data, size_t siz
     return (ssize_t)size;
 }
 
-static ssize_t send_one_byte(struct rpc_transport *t, const void *data, size_t size, int fd)
+static ssize_t send_one_byte(struct rpc_transport *, const void *, size_t, int)
 {
-    (void)t, (void)data, (void)size, (void)fd;
     return 1;
 }
 
-static int no_descriptor(struct rpc_transport *t)
+static int no_descriptor(struct rpc_transport *)
 {
-    (void)t;
     return -1;
 }
 
-static void test_endless_and_trickling_services(_unused_ void **state)
+static void test_endless_and_trickling_services(void **)
 {
     static const struct rpc_transport_methods methods = {
         .receive = receive_endlessly, .send = send_one_byte, .take_descriptor = no_descriptor};
@@ -606,7 +600,7 @@ static void test_endless_and_trickling_services(_unused_ void **state)
 }
 
 /* NOT_ENOUGH_MEMORY promises that the service has not got the request. */
-static void test_without_memory(_unused_ void **state)
+static void test_without_memory(void **)
 {
     for (unsigned n = 1;; n++) {
         uint8_t got[1000];

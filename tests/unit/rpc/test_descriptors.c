@@ -61,7 +61,7 @@ static void expect_closed(int first, unsigned count)
     close(ends[0]);
 }
 
-static void test_descriptors_unasked(_unused_ void **state)
+static void test_descriptors_unasked(void **)
 {
     expect_closed(-1, 1);
     expect_closed(-1, MAX_SENT);
@@ -108,7 +108,7 @@ static void give_away(int connection, const struct buffer *b, size_t at, int fd)
     assert_return_code(kill(echo.pid, SIGCONT), 0);
 }
 
-static void test_descriptors_that_linger(_unused_ void **state)
+static void test_descriptors_that_linger(void **)
 {
     enum { WITH_BIND, WITH_HALF_A_HEADER, WITH_REQUEST, NEVER_READ, WAYS };
     const struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
@@ -133,7 +133,7 @@ static void test_descriptors_that_linger(_unused_ void **state)
 }
 
 /* One in a connection that is never read, itself in one. */
-static void test_descriptors_after_one_that_lingers(_unused_ void **state)
+static void test_descriptors_after_one_that_lingers(void **)
 {
     _cleanup_close_ int connection = connect_only();
     const struct buffer byte = {.data = (uint8_t *)"x", .size = 1};
@@ -251,7 +251,7 @@ static void send_unclosable(int fd)
     assert_int_equal(hear(before), ENDED);
 }
 
-static void test_descriptors_that_cannot_be_closed(_unused_ void **state)
+static void test_descriptors_that_cannot_be_closed(void **)
 {
     int sent[2], ended[2], status;
     char path[64], byte = 0;
@@ -291,7 +291,7 @@ static void test_descriptors_that_cannot_be_closed(_unused_ void **state)
     close(ended[0]);
 }
 
-static int set_up(_unused_ void **state)
+static int set_up(void **)
 {
     echo_server_start((struct echo_options){.kernel_passes_descriptors = true});
     return 0;

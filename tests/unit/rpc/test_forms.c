@@ -95,7 +95,7 @@ static void expect_lack_of_memory_reported(const struct stub *s, const struct bu
     }
 }
 
-static void test_each_type_has_its_form(_unused_ void **state)
+static void test_each_type_has_its_form(void **)
 {
     const struct stub stubs[] = {
         STUB(OpenResource, IN, "2 =0 2 .61000000", .name = "a"),
@@ -167,7 +167,7 @@ static void test_each_type_has_its_form(_unused_ void **state)
     }
 }
 
-static void test_what_is_read_and_what_is_not(_unused_ void **state)
+static void test_what_is_read_and_what_is_not(void **)
 {
     const struct stub malformed[] = {
         STUB(OpenResource, IN, "1 0 2 .61000000", 0),
@@ -203,7 +203,7 @@ static void test_what_is_read_and_what_is_not(_unused_ void **state)
             fail_msg("%s is not read", valid[i].words);
 }
 
-static void test_what_cannot_be_written(_unused_ void **state)
+static void test_what_cannot_be_written(void **)
 {
     const struct stub stubs[] = {
         STUB(OpenResource, IN, "no UTF-8", .name = "\xff"),
@@ -234,7 +234,7 @@ static void test_what_cannot_be_written(_unused_ void **state)
     }
 }
 
-static void test_the_longest_list_of_texts(_unused_ void **state)
+static void test_the_longest_list_of_texts(void **)
 {
     static char text[RPC_MAX_STRING_UNITS];
     const struct stub s = STUB(SetGroupNodeList, IN, "", .nodes = {(char *[]){text}, 1});
@@ -252,7 +252,7 @@ static void test_the_longest_list_of_texts(_unused_ void **state)
 
 /* A count gets memory only if it is within the limit, and the stub has the bytes for so many entries. The arena refuses that
  * memory, so the result shows whether the decoder has asked for it. */
-static void test_a_false_count_gets_no_memory(_unused_ void **state)
+static void test_a_false_count_gets_no_memory(void **)
 {
     const struct {
         struct stub head; /* `=` marks the count */
@@ -289,7 +289,7 @@ static void test_a_false_count_gets_no_memory(_unused_ void **state)
 }
 
 /* Samba's IDL has one byte for the last flag of some requests. */
-static void test_a_last_flag_may_be_short(_unused_ void **state)
+static void test_a_last_flag_may_be_short(void **)
 {
     static const struct {
         const char *words;
@@ -306,7 +306,7 @@ static void test_a_last_flag_may_be_short(_unused_ void **state)
     }
 }
 
-static void test_reasons(_unused_ void **state)
+static void test_reasons(void **)
 {
     static const char *const cases[][2] = {{".6162 2 59485721", "ab"}, {"7 .61ff 2 59485721", "a?"},
                                            {"0 59485721", ""},         {".6162 3 59485721", NULL},
@@ -342,7 +342,7 @@ static void test_reasons(_unused_ void **state)
 #define CONTEXT "10004 5 0 0 0 70006 "
 #define REFUSAL "9f0b3c52 4a776d1e 415e2b8c 360fa9d7"
 
-static void test_each_pdu_has_its_form(_unused_ void **state)
+static void test_each_pdu_has_its_form(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     pdu_bind_encode(&b, 7, &(struct pdu_bind){1, 2, 3, 1, {{4, {5}, 6, 7}}});
@@ -395,7 +395,7 @@ static void describe_pdu(struct buffer *b, char out[200])
     }
 }
 
-static void test_pdus_of_other_implementations(_unused_ void **state)
+static void test_pdus_of_other_implementations(void **)
 {
     static const char *const cases[][2] = {
         {BIND CONTEXT NDR32, "1 2 3 1: 4 5 6.7 1"},
@@ -432,7 +432,7 @@ static void test_pdus_of_other_implementations(_unused_ void **state)
     }
 }
 
-static void test_headers(_unused_ void **state)
+static void test_headers(void **)
 {
     static const struct {
         const char *words;

@@ -80,9 +80,8 @@ static int seal(struct kerberos_login *l, const uint8_t *fragment, size_t size, 
     return failing == SEAL ? -EIO : buffer_append(out, fragment, size);
 }
 
-static int unseal(struct kerberos_login *l, uint8_t *fragment, size_t size)
+static int unseal(struct kerberos_login *, uint8_t *, size_t size)
 {
-    (void)l, (void)fragment;
     return failing == UNSEAL ? -EBADMSG : (int)size;
 }
 
@@ -159,7 +158,7 @@ static uint32_t log_in(struct rpc_login *login)
     return error;
 }
 
-static void test_finding_the_user(_unused_ void **state)
+static void test_finding_the_user(void **)
 {
     char reason[RPC_LOGIN_REASON_SIZE];
     struct kerberos_user user;
@@ -179,7 +178,7 @@ static void test_finding_the_user(_unused_ void **state)
     assert_int_equal(rpc_find_kerberos_user(&user, reason), ERR_NOT_ENOUGH_MEMORY);
 }
 
-static void test_answers_of_the_node(_unused_ void **state)
+static void test_answers_of_the_node(void **)
 {
     enum { DENIED = ERR_ACCESS_DENIED, GONE = ERR_RPC_S_SERVER_UNAVAILABLE };
     static const struct {
@@ -223,7 +222,7 @@ static void test_answers_of_the_node(_unused_ void **state)
     }
 }
 
-static void test_no_connection(_unused_ void **state)
+static void test_no_connection(void **)
 {
     struct rpc_login login = {.user = &ann, .host = "n1"};
     struct rpc_client_options o = {.path = "no address", .cancel_fd = -1, .login = &login};
@@ -239,7 +238,7 @@ static void test_no_connection(_unused_ void **state)
     assert_int_equal(error, ERR_TOO_MANY_OPEN_FILES);
 }
 
-static void test_without_memory(_unused_ void **state)
+static void test_without_memory(void **)
 {
     struct rpc_login login;
     uint32_t error;
@@ -293,7 +292,7 @@ static int lowest_free_descriptors(void)
     return a + b + c + d;
 }
 
-static void test_followed_answers(_unused_ void **state)
+static void test_followed_answers(void **)
 {
     static const struct {
         const char *answers, *taken;
@@ -332,7 +331,7 @@ static void test_followed_answers(_unused_ void **state)
 }
 
 /* A call that was not sent for lack of memory leaves the connection to the other calls. */
-static void test_calls_without_memory(_unused_ void **state)
+static void test_calls_without_memory(void **)
 {
     for (unsigned n = 1, has_failed = true; has_failed; n++) {
         struct rpc_client *client = client_with_answers("aA1", 0);
@@ -350,7 +349,7 @@ static void test_calls_without_memory(_unused_ void **state)
 }
 
 /* The node takes fragments of 5840 bytes, including the seal. */
-static void test_fragments_leave_room_for_the_seal(_unused_ void **state)
+static void test_fragments_leave_room_for_the_seal(void **)
 {
     static uint8_t bytes[8000];
     struct cmrp_ResourceControl a = {.input = {.data = bytes, .size = sizeof(bytes)}};
@@ -368,7 +367,7 @@ static bool is_given(const void *context)
     return context;
 }
 
-static void test_attending(_unused_ void **state)
+static void test_attending(void **)
 {
     struct rpc_client *client = client_with_answers("aA", 0);
     assert_int_equal(rpc_client_attend(client, NULL, is_given, client), 0);

@@ -64,8 +64,7 @@ static struct {
 
 #define REFUSED 255
 
-static int take_value(_unused_ struct client_answer *answer, const void *stub, size_t size,
-                      bool is_last)
+static int take_value(struct client_answer *, const void *stub, size_t size, bool is_last)
 {
     taken.count++;
     taken.value = size == 1 ? *(const uint8_t *)stub : 0;
@@ -116,7 +115,7 @@ static int attend_until(int64_t deadline_ms)
 static pthread_t attendant;
 static _Atomic int attended; /* the result, or 1 */
 
-static void *run_attendant(_unused_ void *argument)
+static void *run_attendant(void *)
 {
     attended = attend_until(INT64_MAX);
     return NULL;
@@ -147,7 +146,7 @@ static void let_follower_rest(void)
     WAIT_UNTIL(!m.has_receiver);
 }
 
-static int set_up(_unused_ void **state)
+static int set_up(void **)
 {
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
     connection = (struct client_connection){.transport = rpc_transport_unix(ends[0], NULL),
@@ -167,7 +166,7 @@ static int set_up_resting(void **state)
     return 0;
 }
 
-static int tear_down(_unused_ void **state)
+static int tear_down(void **)
 {
     multiplexer_fini(&m);
     buffer_fini(&connection.input);
@@ -186,7 +185,7 @@ static void expect_follower_to_take_over(void)
 
 /* ---- the tests ---- */
 
-static void the_attendant_takes_each_answer_itself(_unused_ void **state)
+static void the_attendant_takes_each_answer_itself(void **)
 {
     for (uint8_t value = 2; value < 5; value++) {
         send_answer(follower.id, value, false);
@@ -200,7 +199,7 @@ static void the_attendant_takes_each_answer_itself(_unused_ void **state)
     assert_int_equal(end_call(&follower), 0);
 }
 
-static void each_interruption_ends_one_wait(_unused_ void **state)
+static void each_interruption_ends_one_wait(void **)
 {
     multiplexer_interrupt(&m); /* without an attendant it leaves nothing behind */
     for (int i = 0; i < 2; i++) {
@@ -217,14 +216,14 @@ static void each_interruption_ends_one_wait(_unused_ void **state)
     expect_follower_to_take_over();
 }
 
-static void a_wait_that_is_over_does_not_begin(_unused_ void **state)
+static void a_wait_that_is_over_does_not_begin(void **)
 {
     assert_int_equal(multiplexer_attend(&m, client_deadline(PATIENCE_MS), is_true, &m), 0);
     multiplexer_resume(&m, false);
     expect_follower_to_take_over();
 }
 
-static void a_late_attendant_takes_all_that_has_arrived(_unused_ void **state)
+static void a_late_attendant_takes_all_that_has_arrived(void **)
 {
     for (uint8_t value = 2; value < 5; value++)
         send_answer(follower.id, value, false);
@@ -234,7 +233,7 @@ static void a_late_attendant_takes_all_that_has_arrived(_unused_ void **state)
     expect_follower_to_take_over();
 }
 
-static void half_a_fragment_holds_nobody_up(_unused_ void **state)
+static void half_a_fragment_holds_nobody_up(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     encode_answer(&b, follower.id, 2, false);
@@ -252,7 +251,7 @@ static void half_a_fragment_holds_nobody_up(_unused_ void **state)
     expect_follower_to_take_over();
 }
 
-static void the_follower_takes_over_for_another_call(_unused_ void **state)
+static void the_follower_takes_over_for_another_call(void **)
 {
     struct caller other;
     begin_to_attend(ATTENDANT_RECEIVES);
@@ -263,7 +262,7 @@ static void the_follower_takes_over_for_another_call(_unused_ void **state)
     expect_follower_to_take_over();
 }
 
-static void the_follower_receives_during_a_long_send(_unused_ void **state)
+static void the_follower_receives_during_a_long_send(void **)
 {
     static uint8_t stub[1u << 20];
     struct caller other = {.request = {.data = stub, .size = sizeof(stub)}, .answer.fd = -1};
@@ -273,7 +272,7 @@ static void the_follower_receives_during_a_long_send(_unused_ void **state)
     assert_int_not_equal(end_call(&other), 0);
 }
 
-static void a_follower_with_single_answers_does_not_rest(_unused_ void **state)
+static void a_follower_with_single_answers_does_not_rest(void **)
 {
     begin_to_attend(ATTENDANT_RECEIVES);
     begin_call(&follower, true);
@@ -282,7 +281,7 @@ static void a_follower_with_single_answers_does_not_rest(_unused_ void **state)
     expect_follower_to_take_over();
 }
 
-static void a_closed_connection_is_read_to_its_end(_unused_ void **state)
+static void a_closed_connection_is_read_to_its_end(void **)
 {
     send_answer(follower.id, 2, false);
     shutdown(ends[0], SHUT_RDWR);
@@ -292,14 +291,14 @@ static void a_closed_connection_is_read_to_its_end(_unused_ void **state)
     assert_int_equal(attend_until(INT64_MAX), -EPIPE);
 }
 
-static void a_refused_answer_ends_all_calls(_unused_ void **state)
+static void a_refused_answer_ends_all_calls(void **)
 {
     send_answer(follower.id, REFUSED, false);
     assert_int_equal(attend_until(INT64_MAX), 0);
     assert_int_equal(end_call(&follower), ERR_RPC_S_CALL_FAILED);
 }
 
-static void other_calls_have_one_answer(_unused_ void **state)
+static void other_calls_have_one_answer(void **)
 {
     struct caller other;
     begin_call(&other, false);
@@ -307,7 +306,7 @@ static void other_calls_have_one_answer(_unused_ void **state)
     assert_int_equal(end_call(&other), ERR_RPC_S_CALL_FAILED);
 }
 
-static void a_closed_pipe_ends_the_attending(_unused_ void **state)
+static void a_closed_pipe_ends_the_attending(void **)
 {
     const int interrupt = m.interrupt.number; /* the attendant will forget the number */
     begin_to_attend(ATTENDANT_RECEIVES);

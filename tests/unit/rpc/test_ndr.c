@@ -256,7 +256,7 @@ static void round_trip(const struct rpc_op *op, enum rpc_direction direction)
     }
 }
 
-static void test_every_operation(_unused_ void **state)
+static void test_every_operation(void **)
 {
     const struct rpc_interface *const all[] = {&rpc_cmrp, &rpc_private};
     unsigned count = 0;
@@ -280,7 +280,7 @@ static void test_every_operation(_unused_ void **state)
     assert_null(rpc_interface_op(&rpc_cmrp, 60000));
 }
 
-static void test_the_longest_string(_unused_ void **state)
+static void test_the_longest_string(void **)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_(buffer_fini) struct buffer out = {0};
@@ -303,7 +303,7 @@ static void test_the_longest_string(_unused_ void **state)
                      -EBADMSG);
 }
 
-static void test_arena_has_its_limits_again_when_it_is_reused(_unused_ void **state)
+static void test_arena_has_its_limits_again_when_it_is_reused(void **)
 {
     struct quota quota = {.max = 8192};
     struct rpc_arena arena = {.limit = 4096, .quota = &quota};

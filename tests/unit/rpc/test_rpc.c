@@ -28,7 +28,7 @@ static void start_server_and_client(struct echo_options server)
     assert_int_equal(rpc_client_connect(&options, &client), 0);
 }
 
-static int set_up(_unused_ void **state)
+static int set_up(void **)
 {
     start_server_and_client((struct echo_options){0});
     return 0;
@@ -62,8 +62,7 @@ static void set_fragment_size(uint8_t *fragment, size_t size)
     memcpy(fragment + 8, &wire, sizeof(wire));
 }
 
-static int seal(_unused_ struct rpc_transport *t, const uint8_t *fragment, size_t size,
-                struct buffer *out)
+static int seal(struct rpc_transport *, const uint8_t *fragment, size_t size, struct buffer *out)
 {
     const size_t start = out->size;
 
@@ -76,7 +75,7 @@ static int seal(_unused_ struct rpc_transport *t, const uint8_t *fragment, size_
     return 0;
 }
 
-static int unseal(_unused_ struct rpc_transport *t, uint8_t *fragment, size_t size)
+static int unseal(struct rpc_transport *, uint8_t *fragment, size_t size)
 {
     struct reader sum;
 
@@ -111,7 +110,7 @@ static int connect_sealing(const char *address, unsigned timeout_ms, int cancel_
 static const struct rpc_transport_type sealing_transports[] = {
     {AF_UNIX, "", accept_sealing, connect_sealing}, {0}};
 
-static int set_up_sealing(_unused_ void **state)
+static int set_up_sealing(void **)
 {
     struct rpc_transport *plain = rpc_transport_unix(open("/dev/null", O_RDONLY), NULL);
 
@@ -164,7 +163,7 @@ static struct rpc_context create_notify(struct rpc_client *c)
     return a.notify;
 }
 
-static void test_call(_unused_ void **state)
+static void test_call(void **)
 {
     struct cmrp_GetClusterName a = {0};
     struct cmrp_GetClusterVersion unbuilt = {0};
@@ -183,7 +182,7 @@ static void test_call(_unused_ void **state)
     }
 }
 
-static void test_faults(_unused_ void **state)
+static void test_faults(void **)
 {
     struct rpc_op op = cmrp_op_GetClusterName;
     struct cmrp_GetClusterName a = {0};
@@ -200,7 +199,7 @@ static void test_faults(_unused_ void **state)
     assert_false(rpc_client_broken(client));
 }
 
-static void test_contexts(_unused_ void **state)
+static void test_contexts(void **)
 {
     struct rpc_context a = open_resource(client, "A"), b = open_resource(client, "B");
     struct cmrp_CloseResource closing = {.resource = a};
@@ -228,7 +227,7 @@ static void test_contexts(_unused_ void **state)
     assert_int_equal(get_id(client, b, "B"), 0);
 }
 
-static void test_any_kind(_unused_ void **state)
+static void test_any_kind(void **)
 {
     struct cmrp_AddNotifyV2 a = {.notify = create_notify(client),
                                  .object = open_resource(client, "A")};
@@ -238,7 +237,7 @@ static void test_any_kind(_unused_ void **state)
 }
 
 /* A process gets a quarter of the contexts. */
-static void test_too_many_contexts(_unused_ void **state)
+static void test_too_many_contexts(void **)
 {
     struct cmrp_OpenCluster a = {0};
 
@@ -249,7 +248,7 @@ static void test_too_many_contexts(_unused_ void **state)
     }
 }
 
-static void test_too_many_connections(_unused_ void **state)
+static void test_too_many_connections(void **)
 {
     struct rpc_client *other;
 
@@ -289,7 +288,7 @@ static void let_go(pid_t child)
 }
 
 /* The server gives a process 8 of its 32 connections, a user 16, and all users but root 28. Root gets the rest. */
-static void test_connections_are_shared_out(_unused_ void **state)
+static void test_connections_are_shared_out(void **)
 {
     pid_t children[8];
     static const struct {
@@ -317,7 +316,7 @@ static void test_connections_are_shared_out(_unused_ void **state)
         let_go(children[i]);
 }
 
-static void test_fragments(_unused_ void **state)
+static void test_fragments(void **)
 {
     const uint32_t size = 1 << 20;
     _cleanup_free_ uint8_t *data = malloc(size);
@@ -339,7 +338,7 @@ static void test_fragments(_unused_ void **state)
     assert_int_equal(a.output.size, 100);
 }
 
-static void test_sizes_at_the_limits(_unused_ void **state)
+static void test_sizes_at_the_limits(void **)
 {
     _cleanup_free_ uint8_t *data = calloc(1, RPC_MAX_REQUEST);
     struct cmrp_ResourceControl a = {.resource = open_resource(client, "A"),
@@ -357,7 +356,7 @@ static void test_sizes_at_the_limits(_unused_ void **state)
                      ERR_NOT_ENOUGH_MEMORY);
 }
 
-static void test_descriptors(_unused_ void **state)
+static void test_descriptors(void **)
 {
     _cleanup_close_ int received = -1;
     struct private_OpenFeed feed = {0};
@@ -396,7 +395,7 @@ static void start_waiter(struct waiter *w, struct rpc_client *c)
     echo_server_expect('w');
 }
 
-static void test_waiting_call(_unused_ void **state)
+static void test_waiting_call(void **)
 {
     struct waiter w;
     struct cmrp_UnblockGetNotifyCall unblock;
@@ -411,7 +410,7 @@ static void test_waiting_call(_unused_ void **state)
 }
 
 /* The time limit is each call's, however old its connection is. */
-static void test_old_connection(_unused_ void **state)
+static void test_old_connection(void **)
 {
     const struct rpc_client_options options = {
         .path = echo.path, .timeout_ms = 2000, .cancel_fd = -1};
@@ -426,7 +425,7 @@ static void test_old_connection(_unused_ void **state)
     rpc_client_unref(limited);
 }
 
-static void test_caller_gone(_unused_ void **state)
+static void test_caller_gone(void **)
 {
     struct rpc_client *other;
     struct waiter w;
@@ -444,7 +443,7 @@ static void test_caller_gone(_unused_ void **state)
     assert_int_equal(get_id(client, open_resource(client, "A"), "A"), 0);
 }
 
-static void test_service_killed(_unused_ void **state)
+static void test_service_killed(void **)
 {
     struct pollfd watch = {.fd = rpc_client_watch_fd(client)};
     struct rpc_client *again;
@@ -464,7 +463,7 @@ static void test_service_killed(_unused_ void **state)
 
 static atomic_uint right;
 
-static void *call_often(_unused_ void *data)
+static void *call_often(void *)
 {
     struct rpc_context resource = open_resource(client, "A");
 
@@ -473,7 +472,7 @@ static void *call_often(_unused_ void *data)
     return NULL;
 }
 
-static void test_many_threads(_unused_ void **state)
+static void test_many_threads(void **)
 {
     pthread_t threads[100];
 
@@ -506,7 +505,7 @@ static rlim_t limit_descriptors(rlim_t max)
 
 /* The server can neither accept nor refuse a waiting client. It must not poll all the time, and must serve its other
  * clients. */
-static void test_no_descriptor_to_accept(_unused_ void **state)
+static void test_no_descriptor_to_accept(void **)
 {
     enum { CALLS = 500, MIN_PAUSE_MS = 100 };
     struct rpc_client_options options = {.path = echo.path, .timeout_ms = 30000, .cancel_fd = -1};
@@ -533,7 +532,7 @@ static void test_no_descriptor_to_accept(_unused_ void **state)
 }
 
 /* The server refuses a client with its spare descriptor, and needs no other. */
-static void test_refusals_end_no_other_connection(_unused_ void **state)
+static void test_refusals_end_no_other_connection(void **)
 {
     enum { LIMIT = 64, MORE = 20 };
     struct rpc_client *clients[LIMIT + MORE];
@@ -557,7 +556,7 @@ static void test_refusals_end_no_other_connection(_unused_ void **state)
 }
 
 /* A request that is not sealed gets no answer. */
-static void test_unsealed(_unused_ void **state)
+static void test_unsealed(void **)
 {
     struct rpc_client *plain;
 

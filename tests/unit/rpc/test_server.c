@@ -23,9 +23,8 @@ static struct {
     bool is_refusing;
 } f;
 
-static void keep_call(struct rpc_call *call, void *args)
+static void keep_call(struct rpc_call *call, void *)
 {
-    (void)args;
     f.calls[f.call_count++] = call;
 }
 
@@ -40,9 +39,8 @@ static void on_gone(struct rpc_call *call, void *letter)
     rpc_reply(call);
 }
 
-static bool admits(void *context, const struct principal *client, char refusal[RPC_REFUSAL_SIZE])
+static bool admits(void *context, const struct principal *, char refusal[RPC_REFUSAL_SIZE])
 {
-    (void)client;
     strcpy(refusal, context);
     return !f.is_refusing;
 }
@@ -86,7 +84,7 @@ static int start_server(const uint64_t max[RPC_LIMIT_COUNT])
     return rpc_server_listen(f.server, fd);
 }
 
-static int set_up(_unused_ void **state)
+static int set_up(void **)
 {
     return start_server((uint64_t[RPC_LIMIT_COUNT]){0});
 }
@@ -97,7 +95,7 @@ static uint64_t used(enum rpc_limit limit)
 }
 
 /* Checks that all is given back, after the test has closed its connections and answered its calls. */
-static int tear_down(_unused_ void **state)
+static int tear_down(void **)
 {
     settle();
     for (unsigned i = 0; f.server && i < RPC_LIMIT_COUNT; i++)
@@ -143,7 +141,7 @@ static int open_context(struct rpc_call *call, char *letter)
 
 /* ---- binds ---- */
 
-static void test_default_limits(_unused_ void **state)
+static void test_default_limits(void **)
 {
     static const uint64_t max[] = {20480, 262144, 1 << 30, 16384, 1024, 128};
     for (size_t i = 0; i < ARRAY_SIZE(max); i++)
@@ -152,7 +150,7 @@ static void test_default_limits(_unused_ void **state)
     assert_int_equal(rpc_server_listen(f.server, open("/dev/null", O_RDONLY)), -EAFNOSUPPORT);
 }
 
-static void test_sizes_and_versions(_unused_ void **state)
+static void test_sizes_and_versions(void **)
 {
     /* clusport-remote offers less than each client must accept, so that it can seal the fragments. */
     static const struct {
@@ -184,7 +182,7 @@ static void test_sizes_and_versions(_unused_ void **state)
     }
 }
 
-static void test_a_context_can_change_its_interface(_unused_ void **state)
+static void test_a_context_can_change_its_interface(void **)
 {
     _cleanup_close_ int fd = connect_only(), unbound = connect_only();
     struct pdu_bind bind = bind_of(&rpc_private, 0);
@@ -209,7 +207,7 @@ static void test_a_context_can_change_its_interface(_unused_ void **state)
     }
 }
 
-static void test_pdus_that_are_not_served(_unused_ void **state)
+static void test_pdus_that_are_not_served(void **)
 {
     static const struct {
         bool is_bound;
@@ -259,7 +257,7 @@ static void test_pdus_that_are_not_served(_unused_ void **state)
     }
 }
 
-static void test_a_refused_client_gets_the_reason_and_no_account(_unused_ void **state)
+static void test_a_refused_client_gets_the_reason_and_no_account(void **)
 {
     _cleanup_close_ int fd = connect_only();
     const char *text = NULL;
@@ -276,7 +274,7 @@ static void count_association(struct rpc_association *a, const struct principal 
     *(uint64_t *)sum += a->group;
 }
 
-static void test_numbers_of_associations_are_unique_and_never_0(_unused_ void **state)
+static void test_numbers_of_associations_are_unique_and_never_0(void **)
 {
     uint64_t sum = 0;
     f.server->last_group = UINT32_MAX;
@@ -294,7 +292,7 @@ static void test_numbers_of_associations_are_unique_and_never_0(_unused_ void **
 
 /* ---- calls ---- */
 
-static void test_an_object_outlasts_the_calls_that_use_it(_unused_ void **state)
+static void test_an_object_outlasts_the_calls_that_use_it(void **)
 {
     _cleanup_close_ int fd = connect_client(0);
     struct rpc_call *call = ask(fd, CMRP_OPNUM_OpenCluster, NULL);
@@ -353,7 +351,7 @@ static void give_up_call(int fd, uint8_t id)
     send(fd, (uint8_t[16]){5, 0, PDU_ORPHANED, 3, 0x10, [8] = 16, [12] = id}, 16, 0);
 }
 
-static void test_calls_end_in_any_order(_unused_ void **state)
+static void test_calls_end_in_any_order(void **)
 {
     static char *const letters[] = {"0", "1", "2", "3", "4"};
     _cleanup_close_ int fd = connect_client(0);
@@ -379,7 +377,7 @@ static void test_calls_end_in_any_order(_unused_ void **state)
     assert_string_equal(f.closed, "03");
 }
 
-static void test_a_call_is_given_up_within_another_request(_unused_ void **state)
+static void test_a_call_is_given_up_within_another_request(void **)
 {
     _cleanup_close_ int fd = connect_client(0);
     rpc_call_on_gone(ask_name(fd), on_gone, "0");
@@ -393,7 +391,7 @@ static void test_a_call_is_given_up_within_another_request(_unused_ void **state
     assert_string_equal(f.closed, "01");
 }
 
-static void test_the_next_request_is_read_when_a_call_ends(_unused_ void **state)
+static void test_the_next_request_is_read_when_a_call_ends(void **)
 {
     _cleanup_close_ int fd = connect_client(0);
     for (uint32_t i = 0; i < 66; i++)
@@ -408,7 +406,7 @@ static void test_the_next_request_is_read_when_a_call_ends(_unused_ void **state
 }
 
 /* The server has read one call more than it takes, and must still notice that the client is gone. */
-static void test_a_client_goes_with_calls_under_way(_unused_ void **state)
+static void test_a_client_goes_with_calls_under_way(void **)
 {
     const int fd = connect_client(0);
     for (unsigned i = 0; i < 63; i++)
@@ -421,7 +419,7 @@ static void test_a_client_goes_with_calls_under_way(_unused_ void **state)
     assert_int_equal(strlen(f.closed), 64);
 }
 
-static void test_the_connection_that_has_waited_longest_is_first(_unused_ void **state)
+static void test_the_connection_that_has_waited_longest_is_first(void **)
 {
     for (unsigned first = 0; first < 2; first++) {
         const int fds[] = {connect_client(0), connect_client(0)};
@@ -439,7 +437,7 @@ static void test_the_connection_that_has_waited_longest_is_first(_unused_ void *
     }
 }
 
-static void test_a_reply_that_cannot_be_made(_unused_ void **state)
+static void test_a_reply_that_cannot_be_made(void **)
 {
     _cleanup_close_ int fd = connect_client(0);
     struct rpc_call *call = ask_name(fd);
@@ -482,7 +480,7 @@ static struct rpc_call *ask_without_reading(int fd)
     return next;
 }
 
-static void test_descriptors_of_unread_replies_count(_unused_ void **state)
+static void test_descriptors_of_unread_replies_count(void **)
 {
     assert_int_equal(start_server((uint64_t[RPC_LIMIT_COUNT]){[RPC_DESCRIPTORS] = 4}), 0);
     int fd = connect_client(0);
@@ -525,7 +523,7 @@ static int speak_for(struct rpc_call *call, uint8_t user, uint8_t process, uint3
     return r;
 }
 
-static void test_a_connection_is_given_to_another_client(_unused_ void **state)
+static void test_a_connection_is_given_to_another_client(void **)
 {
     assert_int_equal(start_server((uint64_t[RPC_LIMIT_COUNT]){[RPC_CONNECTIONS] = 8}), 0);
     int fds[3];
@@ -563,7 +561,7 @@ static void test_a_connection_is_given_to_another_client(_unused_ void **state)
     }
 }
 
-static void test_only_our_own_client_gets_a_reason(_unused_ void **state)
+static void test_only_our_own_client_gets_a_reason(void **)
 {
     static const struct {
         int minor; /* of our own interface; -1 if it is not bound */
@@ -619,7 +617,7 @@ static bool converse(int fd)
     return type == PDU_RESPONSE && r == 0;
 }
 
-static void test_a_server_needs_descriptors(_unused_ void **state)
+static void test_a_server_needs_descriptors(void **)
 {
     struct rpc_server *server = NULL;
     struct rlimit usual;

@@ -48,9 +48,8 @@ static void assert_blocks_for(const struct rpc_transport *t, long ms)
     assert_int_equal(fcntl(fd, F_GETFD), FD_CLOEXEC);
 }
 
-static void on_alarm(int number)
+static void on_alarm(int)
 {
-    (void)number;
 }
 
 /* Lets a signal of the program arrive during the next wait. */
@@ -128,7 +127,7 @@ static void check_connecting(typeof(rpc_transport_tcp_connect) *connect_to, cons
     assert_int_equal(rpc_socket_set_timeout(cancel, 1), -ENOTSOCK);
 }
 
-static void test_connecting_to_a_path(_unused_ void **state)
+static void test_connecting_to_a_path(void **)
 {
     struct sockaddr_un address = {AF_UNIX, "/tmp/clusport-transports-XXXXXX"};
     char *const path = address.sun_path, longer[sizeof(address.sun_path) + 2];
@@ -150,7 +149,7 @@ static void test_connecting_to_a_path(_unused_ void **state)
     rmdir(path);
 }
 
-static void test_connecting_to_a_port(_unused_ void **state)
+static void test_connecting_to_a_port(void **)
 {
     static const char *const wrong[] = {"",     "127.0.0.1",   ":1",
                                         "[]:1", "127.0.0.1:x", "[1.2.3.x]:1"};
@@ -182,7 +181,7 @@ static void test_connecting_to_a_port(_unused_ void **state)
     check_connecting(rpc_transport_tcp_connect, address, listener);
 }
 
-static void test_descriptors_for_a_client(_unused_ void **state)
+static void test_descriptors_for_a_client(void **)
 {
     const int lowest = lowest_free_descriptor();
     struct rlimit usual;
@@ -231,7 +230,7 @@ static void test_descriptors_for_a_client(_unused_ void **state)
     assert_int_equal(lowest_free_descriptor(), lowest);
 }
 
-static void test_identity_of_the_other_end(_unused_ void **state)
+static void test_identity_of_the_other_end(void **)
 {
     static gid_t groups[1024];
     const int count = getgroups(ARRAY_SIZE(groups), groups);
@@ -268,7 +267,7 @@ static void test_identity_of_the_other_end(_unused_ void **state)
     t->methods->destroy(t);
 }
 
-static void test_deadlines(_unused_ void **state)
+static void test_deadlines(void **)
 {
     struct timespec now;
     clock_gettime(CLOCK_MONOTONIC, &now);
@@ -293,7 +292,7 @@ static void test_deadlines(_unused_ void **state)
     assert_true(client_is_past(now_ms()) && !client_is_past(INT64_MAX));
 }
 
-static void test_waiting_for_a_condition(_unused_ void **state)
+static void test_waiting_for_a_condition(void **)
 {
     pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     const int64_t deadline_ms = client_deadline(10);
@@ -309,22 +308,20 @@ static void test_waiting_for_a_condition(_unused_ void **state)
 static sem_t may_finish, is_destroyed;
 static bool job_takes_signals;
 
-static void run_job(struct slow_job *job)
+static void run_job(struct slow_job *)
 {
     sigset_t blocked;
-    (void)job;
     pthread_sigmask(SIG_BLOCK, NULL, &blocked);
     job_takes_signals = !sigismember(&blocked, SIGTERM);
     sem_wait(&may_finish);
 }
 
-static void destroy_job(struct slow_job *job)
+static void destroy_job(struct slow_job *)
 {
-    (void)job;
     sem_post(&is_destroyed);
 }
 
-static void test_slow_jobs(_unused_ void **state)
+static void test_slow_jobs(void **)
 {
     static struct slow_job job = {.run = run_job, .destroy = destroy_job};
     _cleanup_close_ int quiet = eventfd(0, 0), cancel = eventfd(1, 0);
@@ -345,7 +342,7 @@ static void test_slow_jobs(_unused_ void **state)
     }
 }
 
-static void test_arena(_unused_ void **state)
+static void test_arena(void **)
 {
     static const uint8_t zeroes[1100];
     struct quota quota = {.max = 3000};

@@ -7,7 +7,7 @@
 
 #define UNKNOWN_OPNUM 80
 
-static void test_transfer_syntaxes(_unused_ void **state)
+static void test_transfer_syntaxes(void **)
 {
     static const uint8_t features[20] = {0x2c, 0x1c, 0xb7, 0x6c, 0x12,
                                          0x98, 0x40, 0x45, 3,    [16] = 1};
@@ -41,7 +41,7 @@ static bool is_group_refused(uint32_t group)
     return send_bind(fd, bind_of(&rpc_cmrp, group), PDU_BIND) == PDU_BIND_NAK && hear(fd) == ENDED;
 }
 
-static void test_only_its_own_process_joins_a_group(_unused_ void **state)
+static void test_only_its_own_process_joins_a_group(void **)
 {
     const int fd = connect_client(0);
     const uint32_t group = heard.ack.group;
@@ -57,7 +57,7 @@ static void test_only_its_own_process_joins_a_group(_unused_ void **state)
     close(fd);
 }
 
-static void test_small_fragments_and_alter_context(_unused_ void **state)
+static void test_small_fragments_and_alter_context(void **)
 {
     _cleanup_(buffer_fini) struct buffer stub = {0}, whole = {0};
     _cleanup_close_ int fd = connect_only();
@@ -90,7 +90,7 @@ static void test_small_fragments_and_alter_context(_unused_ void **state)
 }
 
 /* A connection has so many contexts and no more. Those that it has can be negotiated again. */
-static void test_most_contexts(_unused_ void **state)
+static void test_most_contexts(void **)
 {
     _cleanup_close_ int fd = connect_only();
     struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
@@ -110,7 +110,7 @@ static void test_most_contexts(_unused_ void **state)
         assert_int_equal(heard.ack.results[i].result, i == 1 ? PDU_REJECTED : PDU_ACCEPTED);
 }
 
-static void test_slow_reader(_unused_ void **state)
+static void test_slow_reader(void **)
 {
     _cleanup_(buffer_fini) struct buffer stub = {0};
     _cleanup_close_ int fd = connect_only();
@@ -135,7 +135,7 @@ static void test_slow_reader(_unused_ void **state)
         assert_int_equal(hear(fd), PDU_RESPONSE);
 }
 
-static void test_request_that_is_too_long(_unused_ void **state)
+static void test_request_that_is_too_long(void **)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
     _cleanup_free_ uint8_t *stub = calloc(1, RPC_MAX_REQUEST + 1);
@@ -150,7 +150,7 @@ static void test_request_that_is_too_long(_unused_ void **state)
 }
 
 /* Whatever pieces they come in, many in one or one in many, each is answered, in order. */
-static void test_requests_in_pieces(_unused_ void **state)
+static void test_requests_in_pieces(void **)
 {
     static const uint8_t stub[4000];
     _cleanup_close_ int fd = connect_client(0);
@@ -176,7 +176,7 @@ static void test_requests_in_pieces(_unused_ void **state)
     }
 }
 
-static void test_damaged_requests(_unused_ void **state)
+static void test_damaged_requests(void **)
 {
     const struct pdu_bind bind = bind_of(&rpc_cmrp, 0);
     struct test_random random = random_of(1);
@@ -199,7 +199,7 @@ static void test_damaged_requests(_unused_ void **state)
     expect_served();
 }
 
-static int set_up(_unused_ void **state)
+static int set_up(void **)
 {
     echo_server_start((struct echo_options){0});
     return 0;

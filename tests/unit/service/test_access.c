@@ -25,7 +25,7 @@ static struct principal *client_in(uint32_t group, bool is_local)
     return p;
 }
 
-static void the_options_name_groups_and_accounts(void **state)
+static void the_options_name_groups_and_accounts(void **)
 {
     struct options o = {.admin_group = "daemon",
                         .read_group = "root",
@@ -33,7 +33,6 @@ static void the_options_name_groups_and_accounts(void **state)
                         .remote_access = ACCESS_OPERATE};
     struct access_rules r;
     const char *missing = NULL;
-    (void)state;
     assert_int_equal(access_rules_read(&r, &o, &missing), 0);
     assert_true(r.admin_group == o.admin_group && r.read_group == o.read_group);
     assert_true(r.admin_gid != 0 && r.read_gid == 0 && r.remote_access == ACCESS_OPERATE);
@@ -51,12 +50,11 @@ static void the_options_name_groups_and_accounts(void **state)
     assert_string_equal(missing, "no-such-group");
 }
 
-static void groups_and_the_level_decide(void **state)
+static void groups_and_the_level_decide(void **)
 {
     static const uint32_t groups[] = {
         [ACCESS_NONE] = 0, [ACCESS_READ] = READERS, [ACCESS_OPERATE] = 0, [ACCESS_ALL] = ADMINS};
     struct access_rules r = {"admins", "readers", ADMINS, READERS, .forwarder = FORWARDER};
-    (void)state;
     for (unsigned i = 0; i < 2 * ARRAY_SIZE(groups); i++) {
         const enum access here = groups[i / 2] ? (enum access)(i / 2) : ACCESS_NONE;
         _cleanup_free_ struct principal *p = client_in(groups[i / 2], i % 2);
@@ -86,7 +84,7 @@ static void groups_and_the_level_decide(void **state)
 #define BESIDES " (--remote-access of clusportd); besides, ann is not in the group a"
 #define REMOTE "clusportd admits users of other machines if it is started with --admin-group"
 
-static void a_refusal_says_what_helps(void **state)
+static void a_refusal_says_what_helps(void **)
 {
     enum { LOCAL = ACCESS_NONE, READ, OPER, ALL };
     static const struct {
@@ -116,7 +114,6 @@ static void a_refusal_says_what_helps(void **state)
         {NULL, NULL, "", READ, READ, 0, REMOTE " or --read-group"},
     };
     char text[RPC_REFUSAL_SIZE];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct access_rules r = {cases[i].admins, cases[i].readers, ADMINS, READERS,
                                  .remote_access = (enum access)cases[i].level};

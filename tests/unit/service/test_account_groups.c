@@ -36,7 +36,7 @@ WRAP(int, getgrouplist, const char *name, gid_t primary, gid_t *groups, int *cou
     return room < *count ? -1 : *count;
 }
 
-static void each_group_is_found_up_to_the_limits(void **state)
+static void each_group_is_found_up_to_the_limits(void **)
 {
     static const struct account accounts[] = {{100, 1},
                                               {5000, 65},
@@ -45,7 +45,6 @@ static void each_group_is_found_up_to_the_limits(void **state)
                                               {0, 1, 0, -ENOENT},
                                               {100, 1, EIO, -EIO},
                                               {100, 65537, 0, -E2BIG}};
-    (void)state;
     for (account = accounts; account < accounts + ARRAY_SIZE(accounts); account++) {
         for (unsigned n = 1;; n++) {
             _cleanup_free_ uint32_t *groups = NULL;

@@ -83,10 +83,9 @@ int sd_device_get_devnum(sd_device *d, dev_t *ret)
     return 0;
 }
 
-int sd_device_get_parent_with_subsystem_devtype(sd_device *d, const char *subsystem,
-                                                const char *type, sd_device **ret)
+int sd_device_get_parent_with_subsystem_devtype(sd_device *d, const char *subsystem, const char *,
+                                                sd_device **ret)
 {
-    (void)type;
     if (!d->parent || (d->parent == &scsi) != (strcmp(subsystem, "scsi") == 0))
         return -ENOENT;
     *ret = d->parent;
@@ -167,9 +166,8 @@ static void write_at(const char *name, off_t at, const char *bytes, size_t size)
 #define ID_BYTES "\xa0\xa1\xa2\xa3\xa4\xa5\xa6\xa7\xa8\xa9\xaa\xab\xac\xad\xae\xaf"
 
 /* Makes the files in a file system that covers /tmp for this process alone. */
-static int make_disks(void **state)
+static int make_disks(void **)
 {
-    (void)state;
     assert_int_equal(mount("none", "/tmp", "tmpfs", 0, NULL) | chdir("/tmp"), 0);
     for (size_t i = 0; i < ARRAY_SIZE(devices) - 1; i++)
         WRITE(devices[i].name, 0x20000, "end");
@@ -315,9 +313,8 @@ static void set_property(const char *name, const char *text)
     assert_int_equal(property_set_text(&question.properties, name, text), 0);
 }
 
-static int forget_question(void **state)
+static int forget_question(void **)
 {
-    (void)state;
     property_table_fini(&question.properties);
     return 0;
 }
@@ -335,11 +332,10 @@ static uint32_t serial_of(const char *path)
 #define NO_GUID " 00000000000000000000000000000000"
 #define FS_GUID " 1413121116151817191a1b1c1d1e1f20"
 
-static void a_mounted_disk_is_described(void **state)
+static void a_mounted_disk_is_described(void **)
 {
     const uint32_t serial = 0x30000000 /* from FS_UUID */, other = serial_of("my disk/other");
     char common[200], extended[300], text[500];
-    (void)state;
     set_property("Directory", "/tmp/my disk");
     sprintf(common, "7 '/tmp/my disk' 'data' %x ff 7 'tmpfs'", serial);
     sprintf(extended, "%s 1048576 %d f010000 12" FS_GUID, common, 1048576 - getpagesize());
@@ -371,11 +367,10 @@ static void a_mounted_disk_is_described(void **state)
     }
 }
 
-static void a_disk_is_the_same_without_its_mount(void **state)
+static void a_disk_is_the_same_without_its_mount(void **)
 {
     static const char *const names[] = {"/tmp/node", "LABEL='data'", "--uuid " FS_UUID,
                                         "PARTUUID=" PART_UUID};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         set_property("Device", names[i]);
         expect(disk_info, "0" MBR_DISK " 80001: 7 'mbr2' 'data' 30000000 0 0 'xfs'");
@@ -388,7 +383,7 @@ static void a_disk_is_the_same_without_its_mount(void **state)
     expect(disk_info, "5004");
 }
 
-static void a_copy_is_another_file_system(void **state)
+static void a_copy_is_another_file_system(void **)
 {
     static const struct {
         const char *a, *b, *type;
@@ -400,7 +395,6 @@ static void a_copy_is_another_file_system(void **state)
                  {"device/wwid=t10.1", "device/wwid=t10.2", NULL, true},
                  {"wwid=eui.1", "wwid=eui.2", NULL, false},
                  {"dm/uuid=LVM-1", "dm/uuid=LVM-2", NULL, false}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct disk_content a, b;
         disk_read_content(&(sd_device){"a", NULL, {"ID_FS_UUID=1", cases[i].a, cases[i].type}}, &a);
@@ -413,10 +407,9 @@ static void a_copy_is_another_file_system(void **state)
 }
 
 /* A name has at most 259 characters. */
-static void a_long_name_is_not_cut(void **state)
+static void a_long_name_is_not_cut(void **)
 {
     char path[300] = "/tmp/";
-    (void)state;
     for (size_t length = 259; length <= 260; length++) {
         _cleanup_(buffer_fini) struct buffer answer = {0};
         memset(path + 5, 'x', length - 5);
@@ -426,7 +419,7 @@ static void a_long_name_is_not_cut(void **state)
     }
 }
 
-static void paths_are_checked(void **state)
+static void paths_are_checked(void **)
 {
     static const char *const on_disk[][2] = {
         {"/tmp/my disk", "0"},         {"/tmp/my disk//below/../file", "0"},
@@ -434,7 +427,6 @@ static void paths_are_checked(void **state)
         {"/tmp/my disk/..", "161"},    {"/tmp/my disk/out", "161"},
         {"/tmp/my disk/other", "161"}, {"/tmp/my disk/loop", "161"},
         {"/tmp/my diskette", "161"},   {"/tmp", "161"}};
-    (void)state;
     set_property("Directory", "/tmp/my disk//");
     for (size_t i = 0; i < ARRAY_SIZE(on_disk); i++)
         expect_for_path(disk_has_path, on_disk[i][0], on_disk[i][1]);
@@ -450,10 +442,9 @@ static void paths_are_checked(void **state)
     }
 }
 
-static void free_disks_are_listed(void **state)
+static void free_disks_are_listed(void **)
 {
     static const char used[] = "/tmp/terminal\0LABEL=none\0/tmp/gpt-node\0UUID=" FS_UUID;
-    (void)state;
     expect(
         disks_free_ex,
         "0" MBR_DISK " d0001: 7 'mbr' '' 0 0 0 '' 51200 0 f010000 0" NO_GUID MBR_DISK
@@ -480,9 +471,8 @@ static void free_disks_are_listed(void **state)
     all.error = 0;
 }
 
-static void a_disk_is_found_by_its_id(void **state)
+static void a_disk_is_found_by_its_id(void **)
 {
-    (void)state;
     set_property("DiskIdGuid", "{a3a2a1a0-a5a4-a7a6-a8a9-aaabacadaeaf}");
     expect(disk_by_signature, "0 Device=PARTUUID=" PART_UUID " Directory=/mnt/disk-a3a2a1a0");
     devices[5].values[1] = NULL;
@@ -503,7 +493,7 @@ static void a_disk_is_found_by_its_id(void **state)
     "PARTUUID=04030201-03 (mbr3) Ambiguous=true"
 
 /* A file system counts more than a partition, and none of several equal partitions is taken. */
-static void the_best_device_of_a_disk_is_taken(void **state)
+static void the_best_device_of_a_disk_is_taken(void **)
 {
     static const char *const cases[][2] = {
         {"----", AMBIGUOUS},
@@ -514,7 +504,6 @@ static void the_best_device_of_a_disk_is_taken(void **state)
         {"x---", "Device=mbr Directory=/mnt/disk-04030201 FSType=x"}};
     sd_device usual[4];
     char text[256];
-    (void)state;
     memcpy(usual, devices, sizeof(usual));
     property_set_dword(&question.properties, "Signature", 0x04030201);
     set_property("DiskSignature", "is no number");
@@ -530,10 +519,9 @@ static void the_best_device_of_a_disk_is_taken(void **state)
     memcpy(devices, usual, sizeof(usual));
 }
 
-static void other_kinds_of_disks_have_ids_too(void **state)
+static void other_kinds_of_disks_have_ids_too(void **)
 {
     sd_device d = {"other"};
-    (void)state;
     WRITE("other", 4096, "EFI PART");
     WRITE("other", 4096 + 56, ID_BYTES);
     assert_int_equal(read_disk_id(&d).table, TABLE_UNKNOWN); /* the sector is incomplete */
@@ -565,12 +553,11 @@ static void expect_lack_of_memory_reported(node_work work)
     }
 }
 
-static void memory_may_run_out(void **state)
+static void memory_may_run_out(void **)
 {
     static const node_work works[] = {disk_info_ex2, disks_free_ex, disk_by_signature,
                                       disk_has_path, path_disk_id,  path_is_directory};
     _cleanup_(buffer_fini) struct buffer path = {0};
-    (void)state;
     utf16_append(&path, "/tmp/my disk", true);
     question.input = path.data;
     question.input_size = path.size;
@@ -582,14 +569,13 @@ static void memory_may_run_out(void **state)
     expect_lack_of_memory_reported(disk_by_signature);
 }
 
-static void other_boot_sectors_are_no_partition_tables(void **state)
+static void other_boot_sectors_are_no_partition_tables(void **)
 {
     static const struct {
         off_t at;
         char byte, valid;
     } faults[] = {{510, 0, 0x55}, {511, 0, (char)0xaa}, {450, 0, 7}, {494, 1, 0}, {462, 0x40, 0}};
     sd_device *d = &devices[8];
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(faults); i++)
         write_at(d->name, faults[i].at, &faults[i].valid, 1);
     for (size_t i = 0; i < ARRAY_SIZE(faults); i++) {
@@ -612,9 +598,8 @@ void own_request(struct service *s, struct model_command *command)
     describe_properties(&r, &described);
 }
 
-static void the_firmware_describes_the_machine(void **state)
+static void the_firmware_describes_the_machine(void **)
 {
-    (void)state;
     assert_int_equal(mount("none", "/sys/class", "tmpfs", 0, NULL) | mkdir("/sys/class/dmi", 0700) |
                          mkdir("/sys/class/dmi/id", 0700),
                      0);

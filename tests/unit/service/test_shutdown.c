@@ -17,7 +17,7 @@ static const char *pacemaker_state;
 static int bus_error;
 static unsigned holds;
 
-static int on_question(sd_bus_message *m, _unused_ void *context, _unused_ sd_bus_error *error)
+static int on_question(sd_bus_message *m, void *, sd_bus_error *)
 {
     const char *interface, *property;
     if (!sd_bus_message_is_method_call(m, "org.freedesktop.DBus.Properties", "Get"))
@@ -60,7 +60,7 @@ static void on_answer(void *context, bool shuts_down)
     *(int *)context = shuts_down;
 }
 
-static void only_a_stopping_machine_shuts_down(_unused_ void **state)
+static void only_a_stopping_machine_shuts_down(void **)
 {
     static const char *const states[] = {"running", NULL, "stopping"};
     struct shutdown *s = NULL;
@@ -105,7 +105,7 @@ static bool has_ended_within(const int *answer, const char *state, unsigned ms)
     return *answer == 2;
 }
 
-static void the_wait_lasts_only_while_pacemaker_stops(_unused_ void **state)
+static void the_wait_lasts_only_while_pacemaker_stops(void **)
 {
     static const char *const last_states[] = {"inactive", "failed", "active"};
     assert_true(sd_event_new(&loop) >= 0);

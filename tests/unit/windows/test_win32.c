@@ -565,9 +565,8 @@ static void test_a_program_without_standard_input_can_wait(void **state)
 
 static int slow_pipe[2];
 
-static void ignore_signal(int signal)
+static void ignore_signal(int)
 {
-    (void)signal;
 }
 
 static void *print_numbers(void *text)

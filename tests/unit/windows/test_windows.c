@@ -23,7 +23,7 @@ static void *other_thread(void *argument)
     return NULL;
 }
 
-static void test_last_error_is_the_threads_own(_unused_ void **state)
+static void test_last_error_is_the_threads_own(void **)
 {
     pthread_t t;
     DWORD there = 1234;
@@ -40,7 +40,7 @@ static int sign(int n)
     return (n > 0) - (n < 0);
 }
 
-static void test_text(_unused_ void **state)
+static void test_text(void **)
 {
     WCHAR out[4] = {'x', 'x', 'x', 'x'};
 
@@ -80,7 +80,7 @@ static void test_text(_unused_ void **state)
     assert_int_equal(lstrcmp(out, L"vw"), 0);
 }
 
-static void test_conversion(_unused_ void **state)
+static void test_conversion(void **)
 {
     const char *text = "Gro\xc3\x9f \xf0\x90\x90\x80";
     const size_t length = sizeof(WCHAR) == 2 ? 7 : 6;
@@ -101,7 +101,7 @@ static void test_conversion(_unused_ void **state)
     assert_null(back);
 }
 
-static void test_giving(_unused_ void **state)
+static void test_giving(void **)
 {
     WCHAR out[6] = {'?', '?', '?', '?', '?', '?'};
     DWORD n = 6;
@@ -138,7 +138,7 @@ static void test_giving(_unused_ void **state)
     assert_memory_equal(out, L"a\U0001F600z", (length + 1) * sizeof(WCHAR));
 }
 
-static void test_computer_name(_unused_ void **state)
+static void test_computer_name(void **)
 {
     WCHAR name[MAX_COMPUTERNAME_LENGTH + 1];
     DWORD n = MAX_COMPUTERNAME_LENGTH + 1, length;
@@ -153,7 +153,7 @@ static void test_computer_name(_unused_ void **state)
     assert_failure(!GetComputerName(NULL, &n), ERROR_INVALID_PARAMETER);
 }
 
-static void test_memory(_unused_ void **state)
+static void test_memory(void **)
 {
     unsigned char *p = LocalAlloc(LPTR, 1000), sum = 0;
 
@@ -179,7 +179,7 @@ static void test_memory(_unused_ void **state)
     assert_true(HeapFree(GetProcessHeap(), 0, HeapReAlloc(GetProcessHeap(), 0, p, 20)));
 }
 
-static void test_times(_unused_ void **state)
+static void test_times(void **)
 {
     /* 2024-02-29 23:59:58.123, a Thursday */
     const ULARGE_INTEGER leap_day = {.QuadPart = 133537247981230000};
@@ -203,7 +203,7 @@ static void test_times(_unused_ void **state)
     unsetenv("TZ");
 }
 
-static void test_libraries(_unused_ void **state)
+static void test_libraries(void **)
 {
     assert_failure(!LoadLibrary(L"ntdsapi.dll"), ERROR_MOD_NOT_FOUND);
     assert_null(LoadLibrary(NULL));
@@ -211,7 +211,7 @@ static void test_libraries(_unused_ void **state)
     assert_failure(!FreeLibrary(NULL), ERROR_INVALID_HANDLE);
 }
 
-static void test_messages(_unused_ void **state)
+static void test_messages(void **)
 {
     const DWORD flags = FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS;
     WCHAR text[200], *allocated = NULL;
@@ -266,7 +266,7 @@ static DWORD WINAPI read_a_byte(LPVOID parameter)
     return read(*(int *)parameter, &c, 1) == 1 ? (DWORD)c : 0;
 }
 
-static void test_threads(_unused_ void **state)
+static void test_threads(void **)
 {
     DWORD code = 0, id = 0;
     int pipes[2];
@@ -303,7 +303,7 @@ static DWORD WINAPI echo_a_byte(LPVOID parameter)
     return read(fds[0], &c, 1) == 1 && write(fds[1], &c, 1) == 1;
 }
 
-static void test_closing_a_handle_does_not_end_its_thread(_unused_ void **state)
+static void test_closing_a_handle_does_not_end_its_thread(void **)
 {
     static int fds[2]; /* the thread may still hold them when this returns */
     int in[2], out[2];
@@ -337,7 +337,7 @@ static void pipe_event_release(struct handle_object *o)
     container_of(o, struct pipe_event, e.o)->released = true;
 }
 
-static void test_events(_unused_ void **state)
+static void test_events(void **)
 {
     struct pipe_event event = {.e.fd = pipe_event_fd};
     int pipes[2];
@@ -365,7 +365,7 @@ static DWORD WINAPI set_event(LPVOID event)
     return (DWORD)SetEvent(event);
 }
 
-static void test_waiting_for_several(_unused_ void **state)
+static void test_waiting_for_several(void **)
 {
     HANDLE once = CreateEvent(NULL, FALSE, FALSE, NULL),
            stays = CreateEvent(NULL, TRUE, TRUE, NULL);
@@ -418,7 +418,7 @@ static DWORD result_of(LPTHREAD_START_ROUTINE function, LPVOID parameter)
     return code;
 }
 
-static void test_critical_sections(_unused_ void **state)
+static void test_critical_sections(void **)
 {
     CRITICAL_SECTION section;
 
@@ -439,9 +439,8 @@ static BOOL WINAPI note_control(DWORD event)
     return event == CTRL_BREAK_EVENT ? FALSE : SetEvent(interrupted);
 }
 
-static BOOL WINAPI refuse_control(DWORD event)
+static BOOL WINAPI refuse_control(DWORD)
 {
-    (void)event;
     return FALSE;
 }
 
@@ -462,7 +461,7 @@ static void wait_for_controls(void)
     Sleep(INFINITE);
 }
 
-static void test_control_handlers(_unused_ void **state)
+static void test_control_handlers(void **)
 {
     int status;
     pid_t child = fork();
@@ -474,7 +473,7 @@ static void test_control_handlers(_unused_ void **state)
     assert_int_equal(WTERMSIG(status), SIGTERM);
 }
 
-static void test_code_pages(_unused_ void **state)
+static void test_code_pages(void **)
 {
     const WCHAR bad[] = {'a', 0xd800, 0};
     WCHAR wide[8];
@@ -506,7 +505,7 @@ static void test_code_pages(_unused_ void **state)
         assert_int_equal(lstrcmp(text_, expected), 0);                                             \
     } while (0)
 
-static void test_formats(_unused_ void **state)
+static void test_formats(void **)
 {
     const WCHAR unterminated[] = {'a', 'b'};
     WCHAR small[4];
@@ -535,7 +534,7 @@ static void test_formats(_unused_ void **state)
 }
 
 /* Text of printf and wprintf comes out in the order of the calls, whichever was first. */
-static void test_output(_unused_ void **state)
+static void test_output(void **)
 {
     for (int wide_first = 0; wide_first < 2; wide_first++) {
         char text[64] = {0};
@@ -554,7 +553,7 @@ static void test_output(_unused_ void **state)
     }
 }
 
-static void test_comparing_counted_strings(_unused_ void **state)
+static void test_comparing_counted_strings(void **)
 {
     const WCHAR unterminated[] = {'a', 0xd83d}; /* the first half of a pair */
 
@@ -568,7 +567,7 @@ static void test_comparing_counted_strings(_unused_ void **state)
     assert_failure(!CompareString(0, 0x4, L"a", -1, L"a", -1), ERROR_INVALID_PARAMETER);
 }
 
-static void test_strings_of_com(_unused_ void **state)
+static void test_strings_of_com(void **)
 {
     BSTR whole = SysAllocString(OLESTR("abc")), counted = SysAllocStringLen(L"a\0bc", 3);
 
@@ -583,7 +582,7 @@ static void test_strings_of_com(_unused_ void **state)
     SysFreeString(NULL);
 }
 
-static void test_strsafe(_unused_ void **state)
+static void test_strsafe(void **)
 {
     WCHAR text[6];
     size_t length = 0;

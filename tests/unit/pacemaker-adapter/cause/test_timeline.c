@@ -50,12 +50,11 @@ static struct timeline *create_long_timeline(int patches)
     return t;
 }
 
-static void test_old_segments_are_forgotten(void **state)
+static void test_old_segments_are_forgotten(void **)
 {
     static const struct {
         int patches, kept;
     } cases[] = {{10, 11}, {4095, 4096}, {4096, 4065}, {5000, 4073}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct timeline *t = create_long_timeline(cases[i].patches);
         const uint64_t ends[] = {timeline_first(t), timeline_last(t), timeline_last(t) / 2};
@@ -70,7 +69,7 @@ static void test_old_segments_are_forgotten(void **state)
     }
 }
 
-static void test_search_needs_few_replays(void **state)
+static void test_search_needs_few_replays(void **)
 {
     static const struct {
         uint64_t cause;
@@ -79,7 +78,6 @@ static void test_search_needs_few_replays(void **state)
     struct timeline *t = create_long_timeline(1000);
     g_autoptr(GHashTable) resources = g_hash_table_new(g_str_hash, g_str_equal);
     const struct search_goal goal = {resources, TIMELINE_STOP, {timeline_last(t), 0}};
-    (void)state;
     g_hash_table_add(resources, "app");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         g_autoptr(GPtrArray) replays = g_ptr_array_new_with_free_func(replay_destroy);
@@ -100,13 +98,12 @@ static void test_search_needs_few_replays(void **state)
     timeline_destroy(t);
 }
 
-static void test_degraded_is_no_failure(void **state)
+static void test_degraded_is_no_failure(void **)
 {
     static const struct {
         int expected, result;
         bool is_failure;
     } cases[] = {{0, 190, false}, {8, 191, false}, {8, 190, true}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         xmlDoc *record = parse_formatted("<lrm_rsc_op transition-key='1:1:%d:u' rc-code='%d'/>",
                                          cases[i].expected, cases[i].result);

@@ -14,7 +14,7 @@
 #include "pacemaker-adapter/risk/patches.h"
 #include "pacemaker-adapter/risk/votes.h"
 
-static void test_quorum_after_a_loss(void **state)
+static void test_quorum_after_a_loss(void **)
 {
     static const struct {
         uint32_t expected, needed;
@@ -39,7 +39,6 @@ static void test_quorum_after_a_loss(void **state)
         {4, 3, "0111", NULL, "1 3", 2, NULL},
         {4, 3, "0111", NULL, "1 3", 3, "tie breaker"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const char *device = cases[i].device;
         struct votes v = {cases[i].expected, cases[i].needed, .device_votes = device != NULL,
@@ -55,7 +54,7 @@ static void test_quorum_after_a_loss(void **state)
     }
 }
 
-static void test_quorum_without_events(void **state)
+static void test_quorum_without_events(void **)
 {
     static const struct {
         const char *votes; /* a digit for each node; 0 if it is no member */
@@ -75,7 +74,6 @@ static void test_quorum_without_events(void **state)
         {"11", {3, 2, .device_votes = 1, .can_start_incomplete = true}, "until 2 are up"},
         {"1111", {4, 3, .tie_breaker = 1, .can_start_incomplete = true}, "until 3 are up"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct votes v = cases[i].settings;
         for (const char *digit = cases[i].votes; *digit; digit++, v.count++)
@@ -106,7 +104,7 @@ static xmlDoc *parse_facts(const char *text)
 #define PERMANENT(name) CHANGED(NODE_PATH "instance_attributes/p", "<nvpair name='" name "'/>")
 #define CLUSTER_OPTION(name) CHANGED("/cib/configuration/crm_config/p", "<nvpair name='" name "'/>")
 
-static void test_only_deciding_changes_count(void **state)
+static void test_only_deciding_changes_count(void **)
 {
     static const struct {
         const char *patch;
@@ -137,7 +135,6 @@ static void test_only_deciding_changes_count(void **state)
         {CHANGED("/cib/configuration/p", "<nvpair name='timestamp'/>"), true},
     };
     xmlDoc *cib = parse_facts(FACTS_CIB);
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         xmlDoc *patch = parse_facts(cases[i].patch);
         if (patch_concerns_scheduler(xmlDocGetRootElement(patch), xmlDocGetRootElement(cib)) !=
@@ -148,7 +145,7 @@ static void test_only_deciding_changes_count(void **state)
     xmlFreeDoc(cib);
 }
 
-static void test_authors_of_bans_reach_the_next_leader(void **state)
+static void test_authors_of_bans_reach_the_next_leader(void **)
 {
     xmlDoc *cib = parse_facts(FACTS_CIB);
     xmlDoc *patch = parse_facts("<diff><change><rsc_location id='kept' score='-1'/></change>"
@@ -156,7 +153,6 @@ static void test_authors_of_bans_reach_the_next_leader(void **state)
     json_auto_t *first = json_object(), *next = json_object(), *author = json_object();
     json_auto_t *expected = json_loads(
         "{\"constraints\":{\"kept\":{\"author\":{\"user\":\"ann\"},\"time\":7}}}", 0, NULL);
-    (void)state;
     patch_note_bans(first, xmlDocGetRootElement(patch), author, 7);
     /* Pacemaker 3 names the user only afterwards. */
     json_object_set_new(author, "user", json_string("ann"));

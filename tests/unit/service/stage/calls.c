@@ -75,12 +75,11 @@ static bool find_operation(const char *name, struct call *ret)
 /* ---- connections ---- */
 
 /* Shows the service the current client in place of this process. */
-static struct principal *identify_client(const struct rpc_transport *t)
+static struct principal *identify_client(const struct rpc_transport *)
 {
     AS_STAGE;
     const uint8_t number = (uint8_t)(client - clients + 1);
     struct principal *p = principal_create(1);
-    (void)t;
     p->groups[0] = strcmp(client->group, "readers") == 0 ? service->access.read_gid
                                                          : service->access.admin_gid;
     p->user.bytes[0] = p->process.bytes[0] = number;
@@ -166,9 +165,8 @@ static void drop_client(struct client *c)
     c->handle_count = 0;
 }
 
-void play_hang_up(char **words)
+void play_hang_up(char **)
 {
-    (void)words;
     drop_client(client);
 }
 

@@ -136,16 +136,14 @@ WRAP(void, log_write, enum log_level level, const char *format, ...)
     say("\n");
 }
 
-WRAP(int, sd_notify, int unset, const char *state)
+WRAP(int, sd_notify, int, const char *state)
 {
-    (void)unset;
     say("systemd: %.*s\n", (int)strcspn(state, "\n"), state);
     return is_set_to_fail("sd_notify") ? -ENOMEM : 1;
 }
 
-WRAP(int, execv, const char *path, char *const argv[])
+WRAP(int, execv, const char *path, char *const[])
 {
-    (void)argv;
     say("executes %s with %s\n", path,
         sd_listen_fds(0) == 1 && sd_is_socket_unix(SD_LISTEN_FDS_START, 0, 1, "socket", 0) > 0
             ? "its socket"
@@ -160,11 +158,10 @@ WRAP(int, execv, const char *path, char *const argv[])
 
 static void (*on_machine_state)(void *context, bool shuts_down);
 
-WRAP(int, shutdown_ask, sd_event *loop, void (*answer)(void *context, bool shuts_down),
-     void *context, struct shutdown **ret)
+WRAP(int, shutdown_ask, sd_event *, void (*answer)(void *context, bool shuts_down), void *,
+     struct shutdown **ret)
 {
     AS_STAGE;
-    (void)loop, (void)context;
     if (is_set_to_fail("shutdown_ask"))
         return -ENOMEM;
     *ret = calloc(1, 256); /* has no bus and no timer for shutdown_free() */
@@ -206,9 +203,8 @@ WRAP(int, rpc_server_create, const struct rpc_server_options *options, struct rp
 
 static struct worker_job *jobs, **jobs_end = &jobs;
 
-WRAP(void, worker_submit, struct worker *w, struct worker_job *job)
+WRAP(void, worker_submit, struct worker *, struct worker_job *job)
 {
-    (void)w;
     job->next = NULL;
     *jobs_end = job;
     jobs_end = &job->next;
@@ -225,11 +221,11 @@ static void end_first_job(bool runs)
     job->done(job);
 }
 
-WRAP(bool, worker_abandon, struct worker *w, unsigned patience_s)
+/* By the scenario's clock the patience would be over before an idle thread has ended. */
+WRAP(bool, worker_abandon, struct worker *w, unsigned)
 {
     while (jobs)
         end_first_job(false);
-    (void)patience_s; /* by the scenario's clock it would be over before an idle thread has ended */
     worker_destroy(w);
     return true;
 }
@@ -292,9 +288,8 @@ static bool has_ended(void)
     return sd_event_get_state(service->loop) == SD_EVENT_FINISHED;
 }
 
-static int on_woken(sd_event_source *source, void *context)
+static int on_woken(sd_event_source *, void *)
 {
-    (void)source, (void)context;
     return 0;
 }
 
@@ -371,19 +366,18 @@ static void play_machine(char **words)
     on_machine_state(service, number_of(words[0]));
 }
 
-static void play_pacemaker_stop(_unused_ char **words)
+static void play_pacemaker_stop(char **)
 {
     on_pacemaker_stop(service);
 }
 
-static void play_options(char **words)
+static void play_options(char **)
 {
     const struct pipeline_options *o = &service->pipeline->options;
     const char *const texts[] = {
         o->engine.cluster_name, o->engine.node_name, o->engine.state_dir,
         o->engine.types_path,   o->engine.ocf_path,  o->engine.adapter,
         o->engine.networks,     o->group_module,     service->options->remote_user};
-    (void)words;
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
         say("%s ", texts[i] ? texts[i] : "-");
     say("\nkeeps %" PRIu64 " changes and %" PRIu64 " bytes; the feed has %u\n", o->keep_changes,
@@ -396,10 +390,9 @@ static void play_logins(char **words)
     service->remote_lookup_count = number_of(words[0]);
 }
 
-static void play_trust(char **words)
+static void play_trust(char **)
 {
     struct principal *p = principal_create(1);
-    (void)words;
     for (unsigned i = 0; i < 4; i++) {
         p->local = i < 2;
         p->groups[0] = i % 2 ? service->access.read_gid : service->access.admin_gid;

@@ -35,9 +35,8 @@ static void on_action_dropped(struct engine_action *a)
     free(a);
 }
 
-static void on_engine_perform(struct engine *e, struct engine_action *a)
+static void on_engine_perform(struct engine *, struct engine_action *a)
 {
-    (void)e;
     say("engine: performs action %u\n", ((struct action *)a)->number);
     free(a);
 }
@@ -88,10 +87,9 @@ static void start_node(void)
         .kind = COMMAND_NODE_STARTED, .object_id = engine->node_id, .name = engine->node_name});
 }
 
-static int on_engine_start(struct engine *e, const struct engine_options *options)
+static int on_engine_start(struct engine *, const struct engine_options *options)
 {
     AS_STAGE;
-    (void)e;
     trace("engine: starts\n");
     PRE(options->loop);
     engine = options;
@@ -102,10 +100,9 @@ static int on_engine_start(struct engine *e, const struct engine_options *option
     return -(int)set.engine_errno;
 }
 
-static uint32_t on_engine_request(struct engine *e, uint64_t number, const struct model_command *in)
+static uint32_t on_engine_request(struct engine *, uint64_t number, const struct model_command *in)
 {
     AS_STAGE;
-    (void)e;
     say("engine: ");
     say_command(in);
     say("\n");
@@ -119,47 +116,41 @@ static uint32_t on_engine_request(struct engine *e, uint64_t number, const struc
 }
 
 #define ENGINE_METHOD(name, text)                                                                  \
-    static void on_engine_##name(struct engine *e)                                                 \
+    static void on_engine_##name(struct engine *)                                                  \
     {                                                                                              \
-        (void)e;                                                                                   \
         say("engine: " text "\n");                                                                 \
     }
 ENGINE_METHOD(shut_down, "takes all resources offline")
 ENGINE_METHOD(reload, "reads the types again")
 ENGINE_METHOD(free, "ends")
 
-static void on_engine_stop(struct engine *e)
+static void on_engine_stop(struct engine *)
 {
     AS_STAGE;
-    (void)e;
     say("engine: stops\n");
     apply(&(struct model_command){.kind = COMMAND_NODE_STOPPED, .object_id = engine->node_id});
 }
 
-static bool on_engine_is_at_rest(const struct engine *e)
+static bool on_engine_is_at_rest(const struct engine *)
 {
-    (void)e;
     return set.at_rest;
 }
 
-static char *on_engine_describe_watch(const struct engine *e, const char *id)
+static char *on_engine_describe_watch(const struct engine *, const char *id)
 {
-    (void)e;
     return *set.watch ? text_format("%s of %s", set.watch, id) : NULL;
 }
 
-static void on_engine_lead(struct engine *e, bool leads)
+static void on_engine_lead(struct engine *, bool leads)
 {
     AS_STAGE;
-    (void)e;
     say("engine: %s\n", leads ? "leads" : "follows");
     if (leads)
         start_node();
 }
 
-static void on_engine_watch_node(struct engine *e, uint32_t node)
+static void on_engine_watch_node(struct engine *, uint32_t node)
 {
-    (void)e;
     say("engine: watches node %u\n", node);
 }
 
@@ -279,10 +270,9 @@ static void end_requests(struct replication_request *q, uint32_t error)
     }
 }
 
-static uint32_t on_peers_request(struct replication *r, const struct model_command *in,
+static uint32_t on_peers_request(struct replication *, const struct model_command *in,
                                  struct replication_request *q)
 {
-    (void)r;
     if (set.refusal)
         return set.refusal;
     q->token = ++peers.last_number;
@@ -298,12 +288,11 @@ static uint32_t on_peers_request(struct replication *r, const struct model_comma
     return 0;
 }
 
-static void on_peers_answer(struct replication *r, uint64_t number, uint32_t code,
+static void on_peers_answer(struct replication *, uint64_t number, uint32_t code,
                             const char *reason)
 {
     AS_STAGE;
     struct replication_request **at = &peers.asked;
-    (void)r;
     while (*at && (*at)->token != number)
         at = &(*at)->next;
     struct replication_request *q = *at;
@@ -319,9 +308,8 @@ static void on_peers_answer(struct replication *r, uint64_t number, uint32_t cod
     append_request(&peers.answered, q);
 }
 
-static bool on_peers_has_answers(const struct replication *r)
+static bool on_peers_has_answers(const struct replication *)
 {
-    (void)r;
     return peers.answered;
 }
 
@@ -334,9 +322,8 @@ static void say_batch(const struct journal_batch *b)
         trace(" %c%s", b->rows[i].json ? '+' : '-', b->rows[i].key);
 }
 
-static void on_peers_store(struct replication *r, struct journal_batch *b, bool seeks_room)
+static void on_peers_store(struct replication *, struct journal_batch *b, bool seeks_room)
 {
-    (void)r;
     if (peers.batch)
         give_up("the service stores two batches at a time", NULL);
     peers.batch = b;
@@ -345,9 +332,8 @@ static void on_peers_store(struct replication *r, struct journal_batch *b, bool 
     trace("%s\n", seeks_room ? " seeks room" : "");
 }
 
-void play_stored(char **words)
+void play_stored(char **)
 {
-    (void)words;
     if (!peers.batch)
         give_up("there is no commit", NULL);
     struct replication_request *done = TAKE_PTR(peers.committing);
@@ -360,9 +346,8 @@ void play_stored(char **words)
     end_requests(done, r < 0 ? replication_error(r) : 0);
 }
 
-static void on_peers_reload(struct replication *r, uint32_t error)
+static void on_peers_reload(struct replication *, uint32_t error)
 {
-    (void)r;
     say("replication: reloads after ");
     say_code(error);
     say("\n");
@@ -384,12 +369,11 @@ bool run_replication(void)
     return true;
 }
 
-static uint32_t on_peers_call(struct replication *r, uint32_t node, const void *question,
+static uint32_t on_peers_call(struct replication *, uint32_t node, const void *question,
                               size_t size, struct replication_call *q)
 {
     AS_STAGE;
     struct reader in = reader_over(question, size);
-    (void)r;
     say("question to node %u: %#x ", node, reader_u32(&in));
     const uint32_t list_size = reader_u32(&in);
     say_bytes(reader_bytes(&in, list_size), list_size);
@@ -408,11 +392,10 @@ static uint32_t on_peers_call(struct replication *r, uint32_t node, const void *
     return 0;
 }
 
-static void on_peers_reply(struct replication *r, uint64_t number, uint32_t code,
-                           const void *answer, size_t size)
+static void on_peers_reply(struct replication *, uint64_t number, uint32_t code, const void *answer,
+                           size_t size)
 {
     struct replication_call *q = peers.call;
-    (void)r;
     if (q)
         peers.call = q->next;
     if (q && number == OTHERS_REQUEST)
@@ -424,73 +407,64 @@ static void on_peers_reply(struct replication *r, uint64_t number, uint32_t code
     say("\n");
 }
 
-static void on_peers_fenced(struct replication *r, uint32_t node, bool is_fenced)
+static void on_peers_fenced(struct replication *, uint32_t node, bool is_fenced)
 {
-    (void)r;
     say("replication: node %u is %sfenced\n", node, is_fenced ? "" : "not ");
 }
 
-static void on_peers_set_able(struct replication *r, bool is_able)
+static void on_peers_set_able(struct replication *, bool is_able)
 {
-    (void)r;
     say("replication: this node %s lead\n", is_able ? "can" : "cannot");
 }
 
-static uint32_t on_peers_leader(const struct replication *r)
+static uint32_t on_peers_leader(const struct replication *)
 {
-    (void)r;
     return set.leader;
 }
 
-static char *on_peers_needs(const struct replication *r, uint32_t node)
+static char *on_peers_needs(const struct replication *, uint32_t node)
 {
-    (void)r;
     return *set.needs ? text_format("%s %u", set.needs, node) : NULL;
 }
 
-static int on_peers_describe(const struct replication *r, const char *trouble, struct buffer *json)
+static int on_peers_describe(const struct replication *, const char *trouble, struct buffer *json)
 {
-    (void)r;
     const size_t length = strlen(trouble);
     buffer_printf(json, "%sunused", trouble); /* no NUL follows the text by chance */
     json->size = MIN(json->size, length);
     return buffer_failed(json) ? -ENOMEM : 0;
 }
 
-static uint32_t on_peers_recover(struct replication *r, uint32_t flags, struct buffer *text)
+static uint32_t on_peers_recover(struct replication *, uint32_t flags, struct buffer *text)
 {
     AS_STAGE;
-    (void)r;
     say("replication: recovers with flags %u\n", flags);
     buffer_append(text, set.recover_text, strlen(set.recover_text));
     return set.recover_code;
 }
 
-static uint32_t on_peers_restore(struct replication *r, struct journal *restored, bool is_forced,
+static uint32_t on_peers_restore(struct replication *, struct journal *restored, bool is_forced,
                                  struct buffer *text)
 {
-    (void)r;
     say("replication: restores %" PRIu64 " changes%s\n", journal_last_revision(restored),
         is_forced ? ", forced" : "");
     buffer_append(text, set.recover_text, strlen(set.recover_text));
     return set.recover_code;
 }
 
-static bool on_peers_is_stalled(_unused_ const struct replication *r)
+static bool on_peers_is_stalled(const struct replication *)
 {
     return false;
 }
 
-static bool on_peers_leave(struct replication *r)
+static bool on_peers_leave(struct replication *)
 {
-    (void)r;
     say("replication: leaves\n");
     return !peers.has_peers;
 }
 
 static void on_peers_free(struct replication *r)
 {
-    (void)r;
     end_requests(TAKE_PTR(peers.committing), ERR_IO_DEVICE);
     end_requests(TAKE_PTR(peers.answered), ERR_CLUSTER_NODE_SHUTTING_DOWN);
     end_requests(TAKE_PTR(peers.asked), ERR_RPC_S_CALL_FAILED);
@@ -499,7 +473,7 @@ static void on_peers_free(struct replication *r)
     buffer_fini(&peers.question);
 }
 
-int replication_local_create(sd_event *loop, struct journal *j, const struct replication_host *host,
+int replication_local_create(sd_event *, struct journal *j, const struct replication_host *host,
                              struct replication **ret)
 {
     static const struct replication_methods methods = {.request = on_peers_request,
@@ -520,7 +494,6 @@ int replication_local_create(sd_event *loop, struct journal *j, const struct rep
                                                        .leave = on_peers_leave,
                                                        .free = on_peers_free};
     static struct replication replication = {&methods};
-    (void)loop;
     peers.host = *host;
     peers.journal = j;
     peers.leads = !peers.has_peers;
@@ -530,9 +503,8 @@ int replication_local_create(sd_event *loop, struct journal *j, const struct rep
 
 int replication_corosync_create(const struct replication_corosync_options *options,
                                 const struct replication_host *host, struct replication **ret,
-                                char **ret_error)
+                                char **)
 {
-    (void)ret_error;
     peers.has_peers = true;
     return replication_local_create(options->loop, options->journal, host, ret);
 }
