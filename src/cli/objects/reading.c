@@ -37,7 +37,8 @@ json_t *part_to_json(DWORD part, const char *text)
 {
     if (part < ClusportPartResources)
         return or_exit(json_string(text));
-    json_t *all = or_exit(part < ClusportPartCommon ? json_array() : json_object());
+    const bool has_properties = part >= ClusportPartCommon && part <= ClusportPartValue;
+    json_t *all = or_exit(has_properties ? json_object() : json_array());
     if (json_is_array(all))
         for (; *text; text = next_listed(text))
             json_push(all, json_string(text));
