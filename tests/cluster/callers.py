@@ -81,6 +81,8 @@ class Caller:
     def send(self):
         with contextlib.ExitStack() as handles:
             def value_of(argument):
+                if isinstance(argument, list):
+                    return (ctypes.c_void_p * len(argument))(*map(value_of, argument))
                 if not isinstance(argument, Named):
                     return self.cluster if argument is CLUSTER else argument
                 handle = call("OpenCluster" + argument.kind, self.cluster, argument.name)
@@ -163,7 +165,8 @@ def configuring(truth, suffix, node):
         yield step("ChangeClusterResourceGroup", (site, right), f"{own}[@value='{right.name}']", 1)
         for function, count in ("AddClusterGroupDependency", 1), ("RemoveClusterGroupDependency", 0):
             yield step(function, (right, left), f"rsc_order//resource_ref[@id='{site.name}']", count)
-        yield step("SetClusterGroupNodeList", (left, 0, None), f"rsc_location[@rsc='{left.name}']", 3)
+        for owners, count in ([node], 3), ([], 0):
+            yield step("SetClusterGroupNodeList", (left, len(owners), owners), f"rsc_location[@rsc='{left.name}']", count)
         yield step("SetClusterResourceName", (site, f"new{suffix}"), f"{own}[@name='clusapi-name']", 1)
         yield existence("DeleteClusterResource", (Named("Resource", f"new{suffix}"),), [site], 0)
         yield existence("DeleteClusterGroup", (right,), [right], 0)
