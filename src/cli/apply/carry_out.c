@@ -55,8 +55,7 @@ static int await_online_resources(const struct applying *a, struct plan_list all
         _cleanup_(map_destroyp) struct map *unfinished = NULL;
         bool has_read = false;
         has_waited = false;
-        PLAN_FOREACH(r, all)
-        {
+        PLAN_FOREACH (r, all) {
             if (r->group->has_gone_wrong || !is_chosen(r))
                 continue;
             unfinished = has_read ? unfinished : read_unfinished_resources(a);
@@ -85,17 +84,16 @@ static bool is_restarted_by_service(const struct plan_object *r)
 static int create_and_set_objects(const struct applying *a)
 {
     const struct plan *p = a->plan;
-    PLAN_FOREACH(g, p->groups)
-    STEP(g->present ? 0 : request_creation(a, g));
-    PLAN_FOREACH(r, p->resources)
-    STEP(r->present ? 0 : request_creation(a, r));
-    PLAN_FOREACH(g, p->groups)
-    {
+    PLAN_FOREACH (g, p->groups)
+        STEP(g->present ? 0 : request_creation(a, g));
+    PLAN_FOREACH (r, p->resources)
+        STEP(r->present ? 0 : request_creation(a, r));
+    PLAN_FOREACH (g, p->groups) {
         STEP(request_settings(a, g));
         STEP(g->changes_links ? request_orders(a, g, false) : 0);
     }
-    PLAN_FOREACH(r, p->resources)
-    STEP(request_settings(a, r));
+    PLAN_FOREACH (r, p->resources)
+        STEP(request_settings(a, r));
     return 0;
 }
 
@@ -107,8 +105,8 @@ static int start_planned_resource(const struct applying *a, const struct plan_ob
     json_auto_t *wanted = read_object_part(a->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, g->name,
                                            ClusportPartPersistentState);
     if (wanted && strcmp(json_string_value(wanted), "0") == 0) {
-        PLAN_FOREACH(other, g->members) /* on Pacemaker a group is wanted with its resources */
-        may_seem_stopped |= other->stops && !other->is_leftover;
+        PLAN_FOREACH (other, g->members) /* on Pacemaker a group is wanted with its resources */
+            may_seem_stopped |= other->stops && !other->is_leftover;
         if (!may_seem_stopped) {
             cli_fail(a->cli, 0, "'%s' is not started: group '%s' has just been taken offline",
                      r->name, g->name);
@@ -122,8 +120,7 @@ static int start_planned_resource(const struct applying *a, const struct plan_ob
  * provider fails, its dependent has not been touched. */
 static int link_and_start_providers(const struct applying *a)
 {
-    PLAN_FOREACH(r, a->plan->resources)
-    {
+    PLAN_FOREACH (r, a->plan->resources) {
         if (r->changes_links)
             STEP(request_dependencies(a, r, r->links_late ? is_ready_provider : NULL));
         if (!r->is_early)
@@ -140,12 +137,11 @@ static int link_and_start_providers(const struct applying *a)
 static int stop_planned_objects(const struct applying *a)
 {
     const struct plan *p = a->plan;
-    PLAN_FOREACH(g, p->groups)
-    STEP(g->stops && !g->is_leftover ? request_state(a, g, false) : 0);
-    PLAN_FOREACH(r, p->resources)
-    STEP(r->stops_early && !r->group->stops ? request_state(a, r, false) : 0);
-    PLAN_FOREACH(r, p->resources)
-    {
+    PLAN_FOREACH (g, p->groups)
+        STEP(g->stops && !g->is_leftover ? request_state(a, g, false) : 0);
+    PLAN_FOREACH (r, p->resources)
+        STEP(r->stops_early && !r->group->stops ? request_state(a, r, false) : 0);
+    PLAN_FOREACH (r, p->resources) {
         if (!r->stops_early || r->group->is_leftover)
             continue;
         STEP(await_planned_state(a, r, false));
@@ -162,8 +158,7 @@ static int restart_planned_resources(const struct applying *a)
 
 static int start_planned_members(const struct applying *a, const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    {
+    PLAN_FOREACH (r, g->members) {
         if (r->is_early || !(r->starts || r->is_held))
             continue;
         STEP(start_planned_resource(a, r));
@@ -181,8 +176,8 @@ static int start_planned_group(const struct applying *a, struct plan_object *g)
 {
     for (size_t i = 0; g->starts && g->changes_links && i < g->link_count; i++) {
         struct plan_object *earlier = g->links[i].provider;
-        PLAN_FOREACH(r, earlier->members)
-        STEP(r->runs && !earlier->has_gone_wrong ? await_online_resource(a, r) : 0);
+        PLAN_FOREACH (r, earlier->members)
+            STEP(r->runs && !earlier->has_gone_wrong ? await_online_resource(a, r) : 0);
         STEP(earlier->starts && !earlier->wanted ? await_planned_state(a, earlier, true) : 0);
         g->has_gone_wrong |= earlier->has_gone_wrong;
     }
@@ -194,12 +189,12 @@ static int start_planned_group(const struct applying *a, struct plan_object *g)
 
 static int start_planned_objects(const struct applying *a)
 {
-    PLAN_FOREACH(g, a->plan->groups)
-    STEP(start_planned_group(a, g));
+    PLAN_FOREACH (g, a->plan->groups)
+        STEP(start_planned_group(a, g));
     STEP(await_online_resources(a, a->plan->resources, is_meant_to_run));
-    PLAN_FOREACH(r, a->plan->resources)
-    if (r->links_late && !r->stops_early && !r->group->has_gone_wrong)
-        STEP(request_dependencies(a, r, NULL));
+    PLAN_FOREACH (r, a->plan->resources)
+        if (r->links_late && !r->stops_early && !r->group->has_gone_wrong)
+            STEP(request_dependencies(a, r, NULL));
     return 0;
 }
 
@@ -208,9 +203,9 @@ static int start_planned_objects(const struct applying *a)
 /* A group that has failed by itself does not keep the others from being pruned. */
 static bool has_change_gone_wrong(const struct plan *p)
 {
-    PLAN_FOREACH(g, p->groups)
-    if (g->has_gone_wrong && plan_touches_group(p, g))
-        return true;
+    PLAN_FOREACH (g, p->groups)
+        if (g->has_gone_wrong && plan_touches_group(p, g))
+            return true;
     return false;
 }
 
@@ -219,16 +214,16 @@ static int prune_planned_objects(const struct applying *a)
     const struct plan *p = a->plan;
     if (!p->prunes || has_change_gone_wrong(p))
         return 0;
-    PLAN_FOREACH(r, p->resources)
-    if (r->is_leftover && (r->stops || r->is_up || r->has_failed))
-        STEP(request_state(a, r, false));
-    PLAN_FOREACH(r, p->resources)
-    if (r->is_leftover && (r->stops || r->is_up || r->has_failed))
-        STEP(await_planned_state(a, r, false));
+    PLAN_FOREACH (r, p->resources)
+        if (r->is_leftover && (r->stops || r->is_up || r->has_failed))
+            STEP(request_state(a, r, false));
+    PLAN_FOREACH (r, p->resources)
+        if (r->is_leftover && (r->stops || r->is_up || r->has_failed))
+            STEP(await_planned_state(a, r, false));
     for (size_t i = p->resources.count; i-- > 0;)
         STEP(p->resources.items[i]->is_leftover ? request_deletion(a, p->resources.items[i]) : 0);
-    PLAN_FOREACH(g, p->groups)
-    STEP(g->is_leftover ? request_deletion(a, g) : 0);
+    PLAN_FOREACH (g, p->groups)
+        STEP(g->is_leftover ? request_deletion(a, g) : 0);
     return 0;
 }
 
@@ -241,7 +236,7 @@ int plan_carry_out(struct plan *p, const struct deadline *deadline)
     STEP(restart_planned_resources(&a));
     STEP(start_planned_objects(&a));
     STEP(prune_planned_objects(&a));
-    PLAN_FOREACH(g, p->groups)
-    STEP(g->has_gone_wrong ? EXIT_FALSE : 0);
+    PLAN_FOREACH (g, p->groups)
+        STEP(g->has_gone_wrong ? EXIT_FALSE : 0);
     return EXIT_DONE;
 }

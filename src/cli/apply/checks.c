@@ -90,9 +90,9 @@ static int check_planned_change(struct plan *p, const struct cli_object *o, CLUS
 /* Returns whether a resource was starting or stopping when the plan was made, or is now. */
 static bool is_group_in_motion(const struct plan *p, const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    if (r->is_up && !r->is_online)
-        return true;
+    PLAN_FOREACH (r, g->members)
+        if (r->is_up && !r->is_online)
+            return true;
     json_auto_t *state =
         read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, g->name, ClusportPartState);
     return state && strcmp(json_string_value(state), "Pending") == 0;
@@ -128,8 +128,7 @@ static int check_completeness(struct plan *p, const struct plan_object *r,
 /* No preview knows the new resource, but its whole group leaves a node that it excludes. */
 static void foresee_move_for_owners(struct plan *p, const struct plan_object *new)
 {
-    PLAN_FOREACH(r, new->group->members)
-    {
+    PLAN_FOREACH (r, new->group->members) {
         bool may_stay = !r->is_up || r->stops;
         for (size_t i = 0; i < new->owners.count && !may_stay; i++)
             may_stay = strcmp(new->owners.items[i], r->node) == 0;
@@ -154,9 +153,9 @@ static int check_new_object(struct plan *p, const struct plan_object *o)
 
 static bool changes_configuration_of_group(const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    if (r->details || !r->present || r->stops)
-        return true;
+    PLAN_FOREACH (r, g->members)
+        if (r->details || !r->present || r->stops)
+            return true;
     return g->details;
 }
 
@@ -197,8 +196,7 @@ static int check_present_object(struct plan *p, const struct plan_object *o)
 
 static int check_planned_objects(struct plan *p, struct plan_list all)
 {
-    PLAN_FOREACH(o, all)
-    {
+    PLAN_FOREACH (o, all) {
         const bool has_request = o->common.list || (o->own.list && !o->group) || o->whole.list ||
                                  o->changes_owners || o->starts || o->stops;
         complain_about(plan_place(o));
@@ -245,9 +243,9 @@ static int check_start_beside_paused_node(struct plan *p, const struct plan_obje
 
 static const struct plan_object *find_planned_start(struct plan_list resources)
 {
-    PLAN_FOREACH(r, resources)
-    if (r->starts && !r->is_up)
-        return r;
+    PLAN_FOREACH (r, resources)
+        if (r->starts && !r->is_up)
+            return r;
     return NULL;
 }
 
@@ -267,10 +265,10 @@ static int check_planned_starts(struct plan *p)
         read_object_rows(p->cli->cluster, CLUSTER_OBJECT_TYPE_NODE, NULL,
                          (const struct keyed_part[]){{"state", ClusportPartState}, {}});
     int exit_code = 0;
-    PLAN_FOREACH(g, p->groups)
-    if (exit_code == 0 && count_nodes_that_are(nodes, "Paused") > 0 &&
-        (r = find_planned_start(g->members)))
-        exit_code = check_start_beside_paused_node(p, r, nodes);
+    PLAN_FOREACH (g, p->groups)
+        if (exit_code == 0 && count_nodes_that_are(nodes, "Paused") > 0 &&
+            (r = find_planned_start(g->members)))
+            exit_code = check_start_beside_paused_node(p, r, nodes);
     return exit_code;
 }
 
@@ -279,9 +277,9 @@ static int check_planned_starts(struct plan *p)
 static void warn_of_unmanaged_resources(const struct plan *p)
 {
     json_auto_t *names = or_exit(json_array());
-    PLAN_FOREACH(r, p->resources)
-    if (r->own.list && r->is_up && r->is_unmanaged)
-        json_push(names, json_string(r->name));
+    PLAN_FOREACH (r, p->resources)
+        if (r->own.list && r->is_up && r->is_unmanaged)
+            json_push(names, json_string(r->name));
     _cleanup_free_ char *some = join_some(names, FEW_NAMES);
     if (json_array_size(names) > 0)
         cli_note(p->cli,

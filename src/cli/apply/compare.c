@@ -230,9 +230,9 @@ static char *word_changed_identity(struct plan *p, struct map *definitions,
 /* Between resources that stay, the service orders the restarts. */
 static bool creates_or_leaves_resources(const struct plan *p)
 {
-    PLAN_FOREACH(r, p->resources)
-    if (r->is_leftover || !r->present)
-        return true;
+    PLAN_FOREACH (r, p->resources)
+        if (r->is_leftover || !r->present)
+            return true;
     return false;
 }
 
@@ -241,13 +241,11 @@ static int find_successors(struct plan *p)
     _cleanup_(map_destroyp) struct map *taken = or_exit(map_create());
     _cleanup_(map_destroyp) struct map *definitions = or_exit(map_create());
     int exit_code = 0;
-    PLAN_FOREACH(r, p->resources)
-    {
+    PLAN_FOREACH (r, p->resources) {
         _cleanup_free_ char *identity = word_changed_identity(p, definitions, r, true);
         or_exit(identity && map_put(taken, identity, r) == -ENOMEM ? NULL : r);
     }
-    PLAN_FOREACH(r, p->resources)
-    {
+    PLAN_FOREACH (r, p->resources) {
         _cleanup_free_ char *identity = exit_code == 0 && map_count(taken) > 0
                                             ? word_changed_identity(p, definitions, r, false)
                                             : NULL;
@@ -280,10 +278,10 @@ int plan_compare(struct plan *p)
 {
     _cleanup_(value_comparison_fini) struct value_comparison values = {p, or_exit(map_create())};
     int exit_code = 0;
-    PLAN_FOREACH(g, p->groups)
-    exit_code = exit_code || !g->wanted ? exit_code : compare_declared_object(&values, g);
-    PLAN_FOREACH(r, p->resources)
-    exit_code = exit_code || !r->wanted ? exit_code : compare_declared_object(&values, r);
+    PLAN_FOREACH (g, p->groups)
+        exit_code = exit_code || !g->wanted ? exit_code : compare_declared_object(&values, g);
+    PLAN_FOREACH (r, p->resources)
+        exit_code = exit_code || !r->wanted ? exit_code : compare_declared_object(&values, r);
     if (exit_code == 0 && creates_or_leaves_resources(p))
         exit_code = find_successors(p);
     complain_about(NO_PLACE);

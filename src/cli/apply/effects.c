@@ -14,17 +14,17 @@ CLUSPORT_PARAMETERS *list_planned_parameters(struct plan_list resources, bool ha
 {
     CLUSPORT_PARAMETERS *parts = or_exit(calloc(resources.count + 1, sizeof(*parts)));
     *ret_count = 0;
-    PLAN_FOREACH(r, resources)
-    if (is_reconfigured(r) && (has_early || !r->is_early))
-        parts[(*ret_count)++] = (CLUSPORT_PARAMETERS){r->name, r->own.list, r->own.list_size};
+    PLAN_FOREACH (r, resources)
+        if (is_reconfigured(r) && (has_early || !r->is_early))
+            parts[(*ret_count)++] = (CLUSPORT_PARAMETERS){r->name, r->own.list, r->own.list_size};
     return parts;
 }
 
 bool starts_as_a_whole(const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    if (!r->starts)
-        return false;
+    PLAN_FOREACH (r, g->members)
+        if (!r->starts)
+            return false;
     return g->starts;
 }
 
@@ -41,9 +41,9 @@ bool plan_touches(const struct plan *p, const struct plan_object *o)
 
 bool plan_touches_group(const struct plan *p, const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    if (plan_touches(p, r))
-        return true;
+    PLAN_FOREACH (r, g->members)
+        if (plan_touches(p, r))
+            return true;
     return plan_touches(p, g);
 }
 
@@ -112,8 +112,7 @@ static void decide_running_members(const struct plan *p, struct plan_object *g)
     const bool is_stopped = declared_run(g) == RUN_OFFLINE || (g->is_leftover && p->prunes);
     g->stops = is_stopped && is_wanted_now(g);
     g->starts = g->runs && !g->wanted && !is_wanted_now(g) && present_group(g)->resource_count > 0;
-    PLAN_FOREACH(r, g->members)
-    {
+    PLAN_FOREACH (r, g->members) {
         const bool is_left_stopped =
             !r->wanted || (r->wanted->may_stay_stopped && !is_wanted_now(r) && is_wanted_now(g));
         const bool must_stop =
@@ -128,8 +127,7 @@ static void decide_running_members(const struct plan *p, struct plan_object *g)
     }
     /* Any change may be what a failed resource has needed. */
     const bool retries = declared_run(g) == RUN_ONLINE || plan_touches_group(p, g);
-    PLAN_FOREACH(r, g->members)
-    {
+    PLAN_FOREACH (r, g->members) {
         r->retries = retries && r->runs && r->has_failed && !r->starts;
         for (size_t i = 0; i < r->link_count; i++)
             r->resumes |= r->runs && !r->is_up && comes_up(r->links[i].provider);
@@ -150,9 +148,9 @@ find_unasked_start(const struct plan *p, const struct plan_object *later, struct
             continue;
         if (!g->runs && present_group(g)->resource_count > 0 && (g->stops || !is_wanted_now(g)))
             return g;
-        PLAN_FOREACH(r, g->members)
-        if (!r->runs && (r->stops || !is_wanted_now(r)))
-            return r;
+        PLAN_FOREACH (r, g->members)
+            if (!r->runs && (r->stops || !is_wanted_now(r)))
+                return r;
         const struct plan_object *found = find_unasked_start(p, g, seen);
         if (found)
             return found;
@@ -164,10 +162,9 @@ int plan_starts_and_stops(struct plan *p)
 {
     _cleanup_(map_destroyp) struct map *seen = or_exit(map_create());
     decide_running_groups(p);
-    PLAN_FOREACH(g, p->groups)
-    decide_running_members(p, g);
-    PLAN_FOREACH(r, p->resources)
-    {
+    PLAN_FOREACH (g, p->groups)
+        decide_running_members(p, g);
+    PLAN_FOREACH (r, p->resources) {
         if (r->changes_links && r->is_up && !r->stops && !has_all_clauses_with(r, will_be_online))
             return cli_fail(p->cli, 0,
                             "'%s' runs, so it cannot depend on a resource that stays stopped; "
@@ -241,9 +238,9 @@ static void choose_early_providers(const struct plan_object *r)
 /* A stop takes the dependents along, and nothing here would start a leftover again. */
 static bool keeps_dependent_leftover(const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    if (r->is_leftover && r->is_up && !r->stops && r->link_count > 0)
-        return true;
+    PLAN_FOREACH (r, g->members)
+        if (r->is_leftover && r->is_up && !r->stops && r->link_count > 0)
+            return true;
     return false;
 }
 
@@ -266,8 +263,7 @@ static bool still_needs_restarting_provider(const struct plan *p, const struct p
 
 static void plan_restarts_of_group(const struct plan *p, const struct plan_object *g)
 {
-    PLAN_FOREACH(r, g->members)
-    {
+    PLAN_FOREACH (r, g->members) {
         r->restarts = r->is_up && !r->stops &&
                       (r->restarts_itself || loses_clause_to(r, will_restart) ||
                        still_needs_restarting_provider(p, r));
@@ -277,8 +273,7 @@ static void plan_restarts_of_group(const struct plan *p, const struct plan_objec
     for (size_t i = g->members.count; i-- > 0;)
         choose_early_providers(g->members.items[i]);
     const bool may_hold = !keeps_dependent_leftover(g);
-    PLAN_FOREACH(r, g->members)
-    {
+    PLAN_FOREACH (r, g->members) {
         r->links_late = r->changes_links && r->is_up && !has_all_clauses_with(r, is_ready_provider);
         r->is_held = may_hold && r->restarts && r->runs &&
                      (r->links_late || loses_clause_to(r, is_held_back));
@@ -290,6 +285,6 @@ static void plan_restarts_of_group(const struct plan *p, const struct plan_objec
 
 void plan_restarts(struct plan *p)
 {
-    PLAN_FOREACH(g, p->groups)
-    plan_restarts_of_group(p, g);
+    PLAN_FOREACH (g, p->groups)
+        plan_restarts_of_group(p, g);
 }

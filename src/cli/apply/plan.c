@@ -233,11 +233,10 @@ static int sort_plan_objects(struct plan *p)
     int exit_code = 0;
     for (struct map_entry *e = map_first(all); e && exit_code == 0; e = map_next(all, e))
         exit_code = sort_plan_object(p, e->value, &p->groups);
-    PLAN_FOREACH(g, p->groups)
-    {
+    PLAN_FOREACH (g, p->groups) {
         const size_t first = p->resources.count;
-        PLAN_FOREACH(r, g->members)
-        exit_code = exit_code ? exit_code : sort_plan_object(p, r, &p->resources);
+        PLAN_FOREACH (r, g->members)
+            exit_code = exit_code ? exit_code : sort_plan_object(p, r, &p->resources);
         for (size_t i = 0; exit_code == 0 && i < g->members.count; i++)
             g->members.items[i] = p->resources.items[first + i];
     }

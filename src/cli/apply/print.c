@@ -53,11 +53,9 @@ static json_t *list_planned_actions(const struct plan *p)
 {
     json_t *actions = or_exit(json_array());
     json_auto_t *seen = or_exit(json_object());
-    PLAN_FOREACH(g, p->groups)
-    {
+    PLAN_FOREACH (g, p->groups) {
         bool has_member_action = false;
-        PLAN_FOREACH(r, g->members)
-        {
+        PLAN_FOREACH (r, g->members) {
             const char *action = r->stops                                ? "stop"
                                  : r->restarts                           ? "restart"
                                  : r->starts || r->retries || r->resumes ? "start"
@@ -79,8 +77,7 @@ static json_t *list_planned_actions(const struct plan *p)
 static json_t *list_plan_obstacles(const struct plan *p)
 {
     json_t *all = or_exit(json_array());
-    PLAN_FOREACH(r, p->resources)
-    {
+    PLAN_FOREACH (r, p->resources) {
         const bool stays_down =
             r->runs && (r->has_failed || !r->is_up) && !r->starts && !r->retries && !r->resumes;
         if (!r->wanted || !(r->is_unmanaged || stays_down))
@@ -99,11 +96,10 @@ json_t *plan_to_json(const struct plan *p)
                           "actions", list_planned_actions(p), "leftovers", "not_compared",
                           p->not_compared, "kept", p->kept, "other_groups"));
     json_put(plan, "obstacles", list_plan_obstacles(p));
-    PLAN_FOREACH(g, p->groups)
-    {
+    PLAN_FOREACH (g, p->groups) {
         add_planned_change(p, g, plan);
-        PLAN_FOREACH(r, g->members)
-        add_planned_change(p, r, plan);
+        PLAN_FOREACH (r, g->members)
+            add_planned_change(p, r, plan);
         if (!g->wanted && !g->is_leftover && !present_group(g)->is_foreign &&
             strcmp(g->name, CORE_GROUP) != 0)
             json_push(json_object_get(plan, "other_groups"), json_string(g->name));

@@ -72,8 +72,7 @@ static int refuse_files_of_other_cluster(const struct plan *p)
     const struct map_entry *other = map_first(all);
     while (other && is_cluster_identity(&p->present, other->key))
         other = map_next(all, other);
-    PLAN_FOREACH(g, p->groups)
-    {
+    PLAN_FOREACH (g, p->groups) {
         if (!other || !g->present || !plan_touches_group(p, g))
             continue;
         _cleanup_free_ char *own = cluster_identity(&p->present);
@@ -125,9 +124,9 @@ static int make_checked_plan(struct plan *p)
 
 static const struct plan_object *find_touched_group(const struct plan *p)
 {
-    PLAN_FOREACH(g, p->groups)
-    if (plan_touches_group(p, g))
-        return g;
+    PLAN_FOREACH (g, p->groups)
+        if (plan_touches_group(p, g))
+            return g;
     return NULL;
 }
 
