@@ -26,7 +26,7 @@ static struct plan_object *find_previewed_restart(const struct plan *p, const js
                : NULL;
 }
 
-/* If not, something else restarts it, such as an administrator's order constraint. */
+/* Returns whether a provider explains the restart. An administrator's order can cause one too. */
 static bool follows_previewed_provider(const struct plan *p, const struct plan_object *r)
 {
     for (size_t i = 0; r->present && i < r->present->providers.count; i++) {
@@ -182,7 +182,7 @@ static int check_present_object(struct plan *p, const struct plan_object *o)
                                         .cOthers = (DWORD)o->owners.count};
         exit_code = nodes ? check_planned_change(p, &open, change) : EXIT_ERROR;
     }
-    /* For one that is up, the preview of the parameters has the service's own guard. */
+    /* The service checks a running resource itself, in the preview of the parameters. */
     if (exit_code == 0 && o->whole.list && !o->is_up)
         exit_code = check_completeness(p, o, &o->whole);
     if (exit_code == 0 && o->stops && !(o->group && o->group->stops))

@@ -160,7 +160,7 @@ static DWORD send_planned_state(const struct cli_object *o, bool is_online)
 }
 
 /* A start is refused while anything that it needs is stopping, perhaps for a run that was killed.
- * That may end between the refusal and the query, so one more attempt follows. */
+ * The stop may end between the refusal and the query, so one more attempt follows. */
 int request_state(const struct applying *a, const struct plan_object *o, bool is_online)
 {
     _cleanup_object_ struct cli_object open = cli_object_find(a->cli->cluster, o->kind, o->name);

@@ -20,7 +20,7 @@ struct name_list {
 
 struct configured_group;
 
-/* What groups and resources both have. */
+/* Groups and resources both have these fields. */
 struct configured_object {
     const char *name;
     const char *private_list, *settings_list; /* for settings.h */

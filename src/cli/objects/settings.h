@@ -37,7 +37,7 @@ struct object_settings {
 };
 void object_settings_fini(struct object_settings *s);
 
-/* What the resource types say about their properties. Each is asked once. */
+/* This remembers what the resource types say about their properties, so each is asked once. */
 struct known_types {
     struct cli *cli;
     bool is_reader;

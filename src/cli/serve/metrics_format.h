@@ -32,7 +32,7 @@ struct labelled_rows {
 struct labelled_rows labelled_rows_make(const struct status_rows *rows, const char *object);
 void labelled_rows_fini(struct labelled_rows *l);
 
-/* What the samples of one metric have in common, before and after the labels of their rows. */
+/* The samples of one metric share these texts, before and after the labels of their rows. */
 struct metrics_column {
     struct buffer *out;
     const struct labelled_rows *rows;
