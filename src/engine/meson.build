@@ -1,7 +1,7 @@
 engine_lib = static_library('engine',
   'fixed_parameter.c', 'property_guard.c', 'validator.c', 'pacemaker/awaited.c', 'pacemaker/parking.c', 'pacemaker/property_text.c', 'pacemaker/properties_show.c',
   'node_recorder.c', 'recorder.c', 'replayed.c', 'transaction.c', 'types.c', 'unused_state.c', 'watching.c', 'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c',
-  'embedded/commands.c', 'embedded/embedded.c', 'embedded/failover.c', 'embedded/labels.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c',
+  'embedded/commands.c', 'embedded/destructions.c', 'embedded/embedded.c', 'embedded/failover.c', 'embedded/labels.c', 'embedded/link_filter.c', 'embedded/links.c', 'embedded/order.c',
   'embedded/nested_disks.c', 'embedded/preview.c', 'embedded/reprobe.c', 'embedded/restart.c',
   'pacemaker/adapter.c', 'pacemaker/causes.c', 'pacemaker/dispatch.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c',
   'pacemaker/pending.c', 'pacemaker/properties.c', 'pacemaker/reconfigure.c', 'pacemaker/recording.c', 'pacemaker/request.c',

@@ -37,6 +37,9 @@ struct embedded {
     bool model_is_broken;                /* a transaction ran out of memory */
 };
 
+/* Applies a command in a transaction, and returns its error code. */
+uint32_t embedded_apply(struct embedded *m, const struct model_command *in);
+
 /* Applies an observation of this node's service in a transaction. Logs it if the model refuses
  * it. */
 void embedded_report(void *engine,
@@ -44,6 +47,12 @@ void embedded_report(void *engine,
 
 /* Implements recorder.ask. */
 void embedded_explain_incident(void *engine, const struct incident_question *q);
+
+/* destructions.c: the request is answered when the group is gone. Returns ENGINE_ANSWERS_LATER or
+ * ERR_NOT_ENOUGH_MEMORY. */
+uint32_t destructions_add(struct embedded *m, uint64_t request, const struct model_command *in);
+void destructions_continue(struct embedded *m); /* after each result of an agent */
+void destructions_drop(struct embedded *m);     /* without an answer */
 
 /* labels.c: these tell the model which properties need no restart: those that a command sets, or
  * those that have changed before the types were read. They return 0 or -ENOMEM. */
