@@ -48,11 +48,24 @@ static int write_position_file(struct position *p, const CLUSPORT_POSITION *now)
     return 0;
 }
 
+/* The library goes on trying after a timeout, but the watch may be about to end. An ordinary call
+ * waits as long as the service is frozen, and fails if it is gone. A loop would also wait for a
+ * majority. */
+static DWORD acknowledge_events(struct cli *cli, const struct position *p, HCHANGE port)
+{
+    CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
+    const DWORD r = ClusportAcknowledge(port);
+    if (r != ERROR_TIMEOUT || !p->awaits_service ||
+        ClusportGetServiceInfo(cli->cluster, &info) != ERROR_SUCCESS)
+        return r;
+    return ClusportAcknowledge(port);
+}
+
 /* After a failed acknowledgement the library tries again, and decides what is delivered. */
 int position_save(struct cli *cli, struct position *p, HCHANGE port)
 {
     CLUSPORT_POSITION now;
-    if (p->is_of_reader && ClusportAcknowledge(port) == ERROR_DISK_FULL)
+    if (p->is_of_reader && acknowledge_events(cli, p, port) == ERROR_DISK_FULL)
         cli_fail(cli, ERROR_DISK_FULL,
                  "cannot save the position yet, so a takeover would repeat this event");
     const int r = position_has_moved(p, port, &now) ? write_position_file(p, &now) : 0;

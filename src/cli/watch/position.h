@@ -12,6 +12,7 @@ struct position {
     const char *path;
     bool is_new;          /* the file has no position yet */
     bool is_of_reader;    /* the cluster keeps the position instead */
+    bool awaits_service;  /* saving it there waits for a frozen service */
     CLUSPORT_POSITION at; /* position that was saved last */
 };
 

@@ -20,7 +20,8 @@ test('python-effects', files('test_effects.py'), args: meson.project_build_root(
   env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib'}, suite: 'plain', timeout: 180)
 
 # The checker of promises leaves out the ports of readers, and knows one history.
-foreach name, cases : {'python-turns': ['Python', 'Hooks'], 'python-turns-hung': ['HungHolders', 'SeveralNodes']}
+foreach name, cases : {'python-turns': ['Python', 'Hooks'], 'python-turns-hung': ['HungHolders', 'SeveralNodes'],
+                       'python-turns-frozen': ['FrozenService']}
   test(name, files('test_turns.py'), args: [meson.project_build_root(), cases],
     depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group, shipped_agents],
     env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 300)

@@ -270,6 +270,42 @@ class Hooks(OneMachine):
         self.assertEqual(len({e["turn"] for e in events}), 3)
 
 
+class FrozenService(OneMachine):
+    def freeze_during_a_call(self, kinds=KINDS):
+        """Returns a watch whose call outlasts a renewal of its turn, which gets no answer."""
+        self.add("g1", "g2")
+        self.addCleanup(self.service.process.send_signal, signal.SIGCONT)
+        watch = self.spawn("watch", "--once-per-cluster", "r", "--since", "0", "--group", "g*",
+                           "--filter", kinds, "--exec", f"""[ $CLUSPORT_KIND = group.added ] ||
+            exec echo $CLUSPORT_KIND
+            echo begin; kill -STOP {self.service.process.pid}; sleep 2; echo end""")
+        until(lambda: watch.stdout.readline() == "begin\n")
+        return watch
+
+    def stop_and_see_it_wait(self):
+        watch = self.freeze_during_a_call()
+        watch.terminate()
+        self.assertEqual(watch.stdout.readline(), "end\n")
+        with self.assertRaises(subprocess.TimeoutExpired):  # an acknowledgement waits 3 seconds
+            watch.wait(5)
+        return watch
+
+    def test_a_stop_waits_until_the_position_is_stored(self):
+        watch = self.stop_and_see_it_wait()
+        self.service.process.send_signal(signal.SIGCONT)
+        self.assertEqual(watch.wait(LIMIT), -signal.SIGTERM)
+        self.assertEqual(words(take(self.watch(), 1)), ["g2"])
+
+    def test_a_stop_does_not_wait_for_a_service_that_is_gone(self):
+        watch = self.stop_and_see_it_wait()
+        self.service.kill()
+        self.assertEqual(watch.wait(LIMIT), -signal.SIGTERM)
+
+    def test_a_hook_still_hears_that_it_is_stale(self):
+        watch = self.freeze_during_a_call(KINDS + ",port.stale")
+        self.assertEqual([watch.stdout.readline() for _ in range(2)], ["end\n", "port.stale\n"])
+
+
 class HungHolders(OneMachine):
     def test_a_frozen_one_is_replaced_and_a_stuck_one_is_shown(self):
         """Both take long, so they run at once."""
