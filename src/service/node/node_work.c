@@ -73,6 +73,8 @@ static node_work find_node_work(uint32_t code)
         return identify_disks;
     case LIST_MOUNTS:
         return list_node_mounts;
+    case LIST_MOUNTS_AGAIN:
+        return list_node_mounts_again;
     case FIND_DISK_HOLDER:
         return find_disk_holder;
     case ACCEPT_DISK_HOLDERS:

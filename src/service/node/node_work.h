@@ -81,6 +81,9 @@ uint32_t accept_disk_holders(const struct node_question *q, struct buffer *answe
 uint32_t compare_disks(const struct node_question *q, struct buffer *answer);
 /* Asks whether the node knows COMMAND_RECONFIGURE. The answer is empty. */
 #define KNOWS_RECONFIGURE 14
+/* Asks the same as LIST_MOUNTS after a short pause, so that the asker can repeat it at once. */
+#define LIST_MOUNTS_AGAIN 15
+uint32_t list_node_mounts_again(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

@@ -156,7 +156,11 @@ static void on_disks_identified(struct survey *s, const struct survey_answer *a)
 
 static void on_mounts_listed(struct survey *s, const struct survey_answer *a)
 {
+    if (a->code && json_is_array(json_object_get(s->mounts, a->node)))
+        return; /* the previous answer stands */
     survey_note_result(s, json_object_set_new(s->mounts, a->node, parse_disk_answer(a)));
+    if (!a->code && s->awaits_other_mounts && s->awaits_other_mounts(s, a->node))
+        survey_ask(s, a->node, LIST_MOUNTS_AGAIN, a->input, on_mounts_listed);
 }
 
 struct claims_question {

@@ -53,6 +53,8 @@ struct survey {
     json_t *fence_devices;
     /* If not 0, a node that has owed an answer for this long is not asked for its mounts. */
     uint64_t patience_usec;
+    /* If not NULL, a node is asked for its mounts again for as long as this returns true. */
+    bool (*awaits_other_mounts)(struct survey *s, const char *node);
     sd_event_source *timeout;
     size_t references;
     bool is_reported, lacks_memory;

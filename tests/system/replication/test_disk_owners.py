@@ -420,6 +420,21 @@ class Owners(ClusterTest):
         self.refused("resource online path", "resource online tag",
                      reason=f"cat ({restore.pid}) has the device open for writing on node")
 
+    def test_writer_beside_the_mount(self):
+        """As for a start, one that leaves within two seconds does not count."""
+        device = self.create()
+        self.mount(device)
+        name = self.name("busy", device, self.attach(self.image))
+        self.start({**disk("a", name, "1", owners="12"), "agent": "ocf:clusport:physical-disk"},
+                   to="node2")
+        with open(device, "r+b") as opened:
+            writer = self.enterContext(
+                subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=opened))
+        self.refused("node pause node1 --drain",
+                     reason=f"cat ({writer.pid}) has the device open for writing on node1")
+        self.network.later(1, writer.kill)
+        self.granted("node pause node1 --drain")
+
     def test_mount_by_hand(self):
         free, read, gfs, filled = (self.create() for _ in range(4))
         self.mount(read, "--read-only")
