@@ -89,7 +89,8 @@ class Python(CommandTest):
 
     def test_a_traceback_has_the_public_name_of_an_error(self):
         for name in ("Error", "NotFound", "Timeout"):
-            self.assertRegex(traceback.format_exception_only(None, getattr(clusport, name)("x"))[0], f"^clusport.{name}: ")
+            kind = getattr(clusport, name)
+            self.assertRegex(traceback.format_exception_only(kind, kind("x"))[0], f"^clusport.{name}: ")
 
     def test_pickles_and_type_hints_need_no_private_module(self):
         for kind in clusport.Event, clusport.Info, clusport.Status:
