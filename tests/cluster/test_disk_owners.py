@@ -657,11 +657,16 @@ class NodeDown(SharedDisks):
         self.addCleanup(self.make_whole)
         nodes.lab("kill", "--wait", "node3", check=True)
         self.wait(self.nodes[:2], "state=down", "node", "node3")
+        self.clusport("node1", "group", "move", "gleft", "--node", "node1", "--wait")
         self.clusport("node1", "group", "online", "gleft")
-        self.wait(self.nodes[:2], "state=failed", "resource", "gate")
-        self.settle()
+        until(lambda: "fail-count-gate" in self.inside(
+            "node1", "cibadmin", "--query", "--xpath", "//node_state[@uname='node2']"), "two tries")
         self.inside("node2", "mount", device, "/run/left")
         self.addCleanup(self.inside, "node2", "umount", "/run/left")
+        self.wait(self.nodes[:2], "state=failed", "resource", "gate")
+        # For some seconds the disk is still pending on node2, but the mount is not its own.
+        self.assertRaisesRegex(Refused, "node2 has mounted it outside", self.clean_up_by_api, "gate")
+        self.settle()
         self.clean_up_by_api("mate")
         self.assertRaisesRegex(Refused, "node2 has mounted it outside", self.clean_up_by_api, "gate")
         self.settle()
