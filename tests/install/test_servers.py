@@ -191,6 +191,9 @@ class Servers(unittest.TestCase):
         self.canaries = itertools.count(1)
         self.install("sendmail", SENDMAIL)
         self.done(NOTIFIER)
+        # At its first start it tells of no failure that is already over.
+        self.wait_for(lambda: "incident." in self.done("clusport ports --format json"),
+                      "the notifier's port")
 
     def take_mails(self):
         """Returns the mails since the last call. A new group fails, so that the notifier has
