@@ -8,8 +8,8 @@ import subprocess
 
 import clusport
 from files import read, write, write_script
-from harness import CLUSPORT, LIMIT, main, until
-from nodes import FOLDER, Nodes
+from harness import CLUSPORT, LIMIT, until
+from nodes import FOLDER, Nodes, main
 
 STARTS = f"{FOLDER}/starts"
 # With fake=bad a resource cannot start. With fake=poison the others on its node cannot.
