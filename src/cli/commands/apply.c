@@ -31,7 +31,7 @@ static int read_applied_file(const char *path, struct buffer *out)
     ssize_t size = fd < 0 ? -1 : 1;
     while (size > 0 && out->size <= MAX_FILE_MIB << 20) {
         or_exit(buffer_reserve(out, 1 << 16) == 0 ? out : NULL);
-        size = TEMP_FAILURE_RETRY(read(fd, out->data + out->size, 1 << 16));
+        size = read(fd, out->data + out->size, 1 << 16);
         out->size += (size_t)MAX(size, 0);
     }
     return size < 0 ? -errno : size > 0 ? -EFBIG : 0;
