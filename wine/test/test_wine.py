@@ -35,6 +35,7 @@ def setUpModule():
         (system32 / file.name).symlink_to(file)
     os.environ.update(WINEPREFIX=str(folder / "prefix"), WINEDEBUG="-all", LC_ALL="C.UTF-8",
                       LD_LIBRARY_PATH=os.path.join(BUILD, "src/lib"))
+    subprocess.run(["wineserver", "--persistent"], check=True)  # or it ends 3 s after a program
     unittest.addModuleCleanup(subprocess.run, ["wineserver", "-k"], check=True)
     subprocess.run([shutil.copy(pathlib.Path(SOURCE, "wine/install"), folder)], check=True)
 
