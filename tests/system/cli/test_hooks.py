@@ -5,6 +5,7 @@
 import calendar
 import contextlib
 import json
+import ctypes
 import os
 import resource
 import signal
@@ -13,13 +14,19 @@ import sys
 import tempfile
 import time
 
-import clusport
 from commands import CliTest, CommandTest, outcome, run
 from files import read, write, write_script
-from harness import CLUSPORT, LIMIT, main, until
+from harness import BUILD, CLUSPORT, LIMIT, main, until
 from namespaces import why_no_namespaces
 
 ALERTS = "/usr/share/pacemaker/alerts"
+
+
+def open_cluster():
+    """Needs no LD_LIBRARY_PATH, which would give a command for musl the library for glibc."""
+    ctypes.CDLL(f"{BUILD}/src/lib/libclusapi.so.0")
+    import clusport
+    return clusport.Cluster()
 
 
 def lines_of(path):
@@ -49,7 +56,7 @@ class FullDisk(CliTest):
             [ -e {hold} ] || exec echo done
             echo begin; while [ -e {hold} ]; do sleep 0.1; done; exit 75""")
         self.assertEqual(retrying.stdout.readline(), "begin\n")
-        cluster = self.enterContext(clusport.Cluster())
+        cluster = self.enterContext(open_cluster())
         closed = cluster.watch("group.added", since=0, once_per_cluster="closed")
         self.assertTrue(closed.next(LIMIT))
         filler = f"/proc/{service.process.pid}/root{service.state}/filler"
