@@ -122,6 +122,7 @@ static char *answer_group_question(struct local_view *v, const struct group_ques
 /* ---- passing a question to that thread ---- */
 
 struct group_answer {
+    struct group_answer *next; /* in the queue */
     bool is_given;
     char *why_not;
 };
@@ -129,7 +130,8 @@ struct group_answer {
 static struct {
     pthread_mutex_t lock;
     pthread_cond_t answered;
-    int asked; /* an eventfd; -1 in a server for another machine */
+    int asked;                  /* an eventfd; -1 in a server for another machine */
+    struct group_answer *queue; /* of the requests that have yet to ask, oldest first */
     /* The following fields describe the open question. */
     char *group; /* NULL if there is none */
     bool wants_promoted;
@@ -165,8 +167,28 @@ static void *answer_group_questions(void *unused)
 /* Waits for the next answer. Once the open question is overdue, nobody waits any more. */
 static bool await_group_answer_locked(int64_t due_ns)
 {
-    const struct timespec until = timespec_from_ns(MIN(due_ns, desk.due_ns));
+    const struct timespec until = timespec_from_ns(desk.group ? MIN(due_ns, desk.due_ns) : due_ns);
     return pthread_cond_timedwait(&desk.answered, &desk.lock, &until) == 0;
+}
+
+static struct group_answer **find_place_in_queue_locked(const struct group_answer *answer)
+{
+    struct group_answer **at = &desk.queue;
+    while (*at != answer)
+        at = &(*at)->next;
+    return at;
+}
+
+/* Returns whether the request may ask. One that later ones could overtake would time out on a busy
+ * machine, and its balancer would drop a healthy node. */
+static bool await_turn_to_ask_locked(struct group_answer *answer, int64_t due_ns)
+{
+    *find_place_in_queue_locked(NULL) = answer;
+    while ((desk.group || desk.queue != answer) && await_group_answer_locked(due_ns))
+        continue;
+    const bool has_turn = !desk.group && desk.queue == answer;
+    *find_place_in_queue_locked(answer) = answer->next;
+    return has_turn;
 }
 
 /* Returns NULL for yes, or a malloc'ed reason. */
@@ -175,9 +197,7 @@ static char *ask_about_group(const char *group, size_t length, bool wants_promot
     const int64_t due_ns = clock_now_ns(CLOCK_MONOTONIC) + PATIENCE_NS;
     struct group_answer answer = {0};
     pthread_mutex_lock(&desk.lock);
-    while (desk.group && await_group_answer_locked(due_ns))
-        continue;
-    if (!desk.group) {
+    if (await_turn_to_ask_locked(&answer, due_ns)) {
         desk.group = or_exit(strndup(group, length));
         desk.wants_promoted = wants_promoted;
         desk.due_ns = clock_now_ns(CLOCK_MONOTONIC) + PATIENCE_NS;
