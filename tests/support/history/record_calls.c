@@ -256,7 +256,7 @@ static void put_create(struct line *l, HCLUSTER cluster, const CLUSPORT_FILTER *
         CLUSPORT_FILTER f = {0};
         memcpy(&f, (const char *)filters + (size_t)i * filters->cbSize,
                filters->cbSize < sizeof(f) ? filters->cbSize : sizeof(f));
-        put_plain(l, kinds, f.pszKinds);
+        put_kinds(l, kinds, f.pszKinds);
         put_handle(l, object, f.hObject);
         put_number(l, key, f.dwKey);
         if (f.pSelection)

@@ -22,6 +22,7 @@
 
 #define HIGH_FD 600 /* out of the way of programs that count on low numbers */
 #define MAX_TEXT 200
+#define MAX_KINDS_TEXT 1800 /* the names of all kinds fit */
 
 static int lines_fd = -1;
 static char file_start[512];
@@ -244,14 +245,24 @@ void put_wide(struct line *l, const char *name, const void *text)
     add(l, "\"");
 }
 
-void put_plain(struct line *l, const char *name, const char *text)
+static void put_cut(struct line *l, const char *name, const char *text, size_t most)
 {
     if (!text)
         return;
     add(l, ",\"%s\":\"", name);
-    for (size_t i = 0; text[i] && i < MAX_TEXT; i++)
+    for (size_t i = 0; text[i] && i < most; i++)
         add_character(l, (unsigned char)text[i]);
     add(l, "\"");
+}
+
+void put_plain(struct line *l, const char *name, const char *text)
+{
+    put_cut(l, name, text, MAX_TEXT);
+}
+
+void put_kinds(struct line *l, const char *name, const char *kinds)
+{
+    put_cut(l, name, kinds, MAX_KINDS_TEXT);
 }
 
 size_t recorded_wide_size(void)

@@ -33,6 +33,7 @@ void put_handle(struct line *l, const char *name, const void *handle);
 void put_bytes(struct line *l, const char *name, const void *data, size_t size); /* and "size" */
 void put_wide(struct line *l, const char *name, const void *text); /* of the program's width */
 void put_plain(struct line *l, const char *name, const char *text);
+void put_kinds(struct line *l, const char *name, const char *kinds);
 size_t recorded_wide_size(void);
 
 void *find_next(const char *function); /* returns the function that the recorder wraps */
