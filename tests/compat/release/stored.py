@@ -9,6 +9,7 @@ import subprocess
 import sys
 
 from differences import find_differences
+from harness import until
 from service import Service
 
 HERE = os.path.dirname(os.path.realpath(__file__))
@@ -50,9 +51,16 @@ def read_events(version, last):
             "events": [event for event in events if event.get("revision", 0) > last - COMPARED]}
 
 
+def dump_if_checked(version):
+    """Returns None while "wrong" has CLUSPORT_STATUS_BEING_CHECKED, as after a start."""
+    dump = json.loads(run_script(version, "dump.py"))
+    flags = dump["objects"]["resource wrong"]["read-only common"].get("StatusInformation")
+    return None if flags and int.from_bytes(bytes.fromhex(flags[0][1]), "little") >> 60 & 1 else dump
+
+
 def read_everything(version, last):
     """Returns all that programs and commands of a version can read, with the events up to the revision `last`."""
-    everything = json.loads(run_script(version, "dump.py"))
+    everything = until(lambda: dump_if_checked(version), "the first check", LIMIT)
     for words in "status", "group list", "resource list", "node list", "network list", "type list":
         everything[words] = json.loads(version.run(*words.split(), "--format", "json").stdout)
     everything["events"] = read_events(version, last)
