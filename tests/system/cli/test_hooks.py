@@ -4,8 +4,8 @@
 
 import calendar
 import contextlib
-import json
 import ctypes
+import json
 import os
 import resource
 import signal
