@@ -167,7 +167,7 @@ static void test_only_a_new_port_is_current_after_a_loss(void **state)
 static DWORD gets_marker(void *port)
 {
     CLUSPORT_NOTIFICATION *n = NULL;
-    const bool is_marker = ClusportGetNotification(port, EVENT_WAIT_MS, &n) == ERROR_SUCCESS &&
+    const bool is_marker = ClusportGetNotification(port, INFINITE, &n) == ERROR_SUCCESS &&
                            strcmp(n->pszKind, "group.added") == 0;
     ClusportFreeNotification(n);
     return is_marker;
@@ -180,15 +180,21 @@ static ULONGLONG position_of(HCHANGE port)
     return position.ullRevision;
 }
 
-/* A port that looked only once a second would still wait when its thread's time is over. */
+/* A port that looked only once a second would be late for each change. The whole time says nothing,
+ * because the writes take most of it. */
 static void test_skipped_changes_wake_a_waiting_port(void **state)
 {
     HCHANGE port = watch_from_now("group.added,port.*");
     HKEY key = make_key(open_root_key(), L"Key");
     HANDLE thread = start_thread(gets_marker, port);
+    unsigned late = 0;
     for (DWORD value[512] = {0}; value[0] < LAP; value[0]++) {
         assert_ok(ClusterRegSetValue(key, L"v", REG_BINARY, (const BYTE *)value, sizeof(value)));
-        WAIT_WHILE(position_of(port) < last_revision());
+        const ULONGLONG written = last_revision();
+        const int64_t began_ms = unfrozen_clock_ms();
+        WAIT_WHILE(position_of(port) < written);
+        late += unfrozen_clock_ms() - began_ms > 500;
+        assert_true(late < 10);
     }
     make_group(L"marker");
     assert_true(join_thread(thread));
