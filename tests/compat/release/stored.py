@@ -51,11 +51,15 @@ def read_events(version, last):
             "events": [event for event in events if event.get("revision", 0) > last - COMPARED]}
 
 
+def is_being_checked(resource):
+    flags = resource["read-only common"].get("StatusInformation")
+    return flags and int.from_bytes(bytes.fromhex(flags[0][1]), "little") >> 60 & 1
+
+
 def dump_if_checked(version):
-    """Returns None while "wrong" has CLUSPORT_STATUS_BEING_CHECKED, as after a start."""
+    """Returns None while a resource has CLUSPORT_STATUS_BEING_CHECKED, as after a start."""
     dump = json.loads(run_script(version, "dump.py"))
-    flags = dump["objects"]["resource wrong"]["read-only common"].get("StatusInformation")
-    return None if flags and int.from_bytes(bytes.fromhex(flags[0][1]), "little") >> 60 & 1 else dump
+    return None if any(is_being_checked(o) for name, o in dump["objects"].items() if name.startswith("resource ")) else dump
 
 
 def read_everything(version, last):
