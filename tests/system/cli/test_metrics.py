@@ -99,11 +99,17 @@ class Pacemaker(PacemakerTest):
         until(lambda: target.scrape()[downtime] > before + 0.05)
         self.assertEqual(target.last[of_group("in_incident", "web")], 1)
 
+    def start_page(self, operation):
+        """Only a start proves the downtime: without one, its minimum can fall to 0 at the end."""
+        self.report(groups=[group("web")], resources=[resource("page", "web")],
+                    operations=[{"id": operation, "kind": "start", "resource": guid("page"), "node": "1",
+                                 "ago_ms": 0, "duration_ms": 1}])
+
     def test_a_crash_loop_counts_once(self):
         target = Target(self)
-        for _ in range(3):
+        for operation in 1, 2, 3:
             self.fail_page(target)
-            self.report_web("Online")
+            self.start_page(operation)
             until(lambda: self.incident()["ended"])
         self.assertEqual(self.incident()["id"], 1)
         self.causes[guid("web")] = {"cause": "standby", "planned": True, "summary": "node1 is in standby"}
@@ -119,7 +125,7 @@ class Pacemaker(PacemakerTest):
         first, downtime = Target(self), of_group("downtime_seconds_total", "web")
         self.fail_page(first)
         second = Target(self)
-        self.report_web("Online")
+        self.start_page(1)
         samples = second.await_events("incident.ended", 1)
         self.assertEqual(samples[of_group("incidents_total", "web")], 0)
         self.assertLessEqual(samples[downtime], round(self.incident()["downtime_ms"] / 1000 - first.last[downtime], 3))
