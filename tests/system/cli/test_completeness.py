@@ -135,7 +135,7 @@ class Pacemaker(PacemakerTest):
     def test_only_names_that_a_stock_agent_ignores_are_unread(self):
         self.report(resources=[resource("own", "web", agent="ocf:vendor:Own"),
                                resource("db", "web", agent="ocf:heartbeat:mysql")])
-        self.await_state("online", "db")
+        self.do("wait --for exists resource db --timeout 30s")
         names = "Note=1 datadir=/a datadir_default=/a data=1 trace_ra=0 pcmk_delay_max=1"
         self.do(f"resource set db --unchecked {names}", f"resource set own --unchecked {names}")
         self.assertEqual([request.get("unread") for request in self.requests],

@@ -304,6 +304,7 @@ class Pacemaker(PacemakerTest):
                    resources=[resource("page", "web", detail="promoted"), resource("weak", "web", degraded=True, detail="slow"),
                               resource("idle", "web", "Offline", wanted=False, detail="ended 2 programs"),
                               resource("late", "web", "Offline", detail="no room"), resource("bad", "web", "Failed", detail="no disk")])
+        self.forecast()
         self.assertEqual(self.done("status").split("at revision")[0].splitlines(), [
             "Cluster prod: 1 failed, 2 offline, 2 online", "critical: web is DOWN: bad has failed", "  resource 'bad' is Failed: no disk",
             "  resource 'weak' is Online: slow", "  resource 'late' is Offline: no room", "critical: odd is DOWN: nothing is starting it",
@@ -322,6 +323,7 @@ class Pacemaker(PacemakerTest):
         for node in "12":
             failure = f"start on node{node} failed: no disk; really none"
             self.report_web("Failed", node, detail=f"failed too often on node{node}; {failure}", failure=failure, failure_time=int(time.time()))
+        until(lambda: self.json("history")["incidents"])
         text = until(lambda: "often on node2" in (text := self.done("status")) and text)
         self.assertEqual(text.count("no disk; really none"), 1, text)
         self.assertIn("start on node1 failed with the error in the first line\n", text)
@@ -352,6 +354,7 @@ class Pacemaker(PacemakerTest):
         report(migrating=True, detail="migrating live to node2")
         status = until(lambda: "migrating" in (text := self.done("status")) and text)
         self.assertEqual(status.splitlines()[0], "Cluster prod: 1 migrating")
+        until(lambda: self.json("history")["incidents"])
         why = self.done("why", "web")
         self.assertRegex(why, r"web, migrating .*\n.*\n.*migrating live for ")
         self.assertNotRegex(status + why + self.done("top", "-1"), "DOWN|down for|starting|ONGOING")
@@ -556,6 +559,7 @@ class Pacemaker(PacemakerTest):
         self.start(networks=[{"id": guid("net"), "name": "lan", "state": "Partitioned", "subnet": "10.0.0.0/24"}],
                    interfaces=[{"id": guid("if"), "name": "eth", "network": guid("net"), "node": "1", "address": "10.0.0.1",
                                 "state": "Unreachable"}], **WEB)
+        self.forecast()
         self.assertEqual(self.done("network", "list"), "KIND       NAME  STATE\nnetwork    lan   Partitioned\ninterface  eth   Unreachable\n")
         self.assertIn("; 'lan' is a network: see `clusport network show ", self.refused(1, "node", "show", "lan"))
         network, interface = self.json("network", "show", "LAN"), self.json("network", "show", "eth")

@@ -232,7 +232,8 @@ class OnPacemaker(ValuesTest, PacemakerTest):
         """The web server runs as an administrator here, and answers others."""
         self.start()
         self.report_all("2", {"rack": "r17", "db_password": "hunter2", "url": "http://u:hunter2@h/"})
-        self.assertEqual(self.show("node2", "node")["properties"]["Pacemaker.db_password"], "hunter2")
+        attributes = until(lambda: self.show("node2", "node")["properties"])
+        self.assertEqual(attributes["Pacemaker.db_password"], "hunter2")
         for status in self.json("status"), json.loads(Gateway(self).get("/api/v1/status")[1]):
             self.assertEqual([node["properties"] for node in status["nodes"] if node["name"] == "node2"],
                              [{"Pacemaker.rack": "r17", "Pacemaker.db_password": "", "Pacemaker.url": ""}])
