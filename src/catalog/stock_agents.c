@@ -59,6 +59,8 @@ static const struct stock_agent stock_agents[] = {
      .files = {{"squid_exe", NULL}, {"squid_conf", NULL}}},
     {"heartbeat:Stateful", .replication = REPLICATION_NONE},
     {"heartbeat:symlink", .provides = "link"},
+    {"heartbeat:valkey", .monitors_process = true, .replication = REPLICATION_HIDDEN,
+     .files = {{"bin", "/usr/bin/valkey-server"}, {"config", "/etc/valkey/valkey.conf"}}},
     {"heartbeat:varnish", .monitors_process = true, .files = {{"config", NULL}}},
     {"heartbeat:VirtualDomain", .files = {{"config", NULL}}},
     {"heartbeat:vsftpd", .monitors_process = true,
