@@ -26,6 +26,7 @@ ERROR_IO_PENDING = 997
 RPC_S_SERVER_UNAVAILABLE = 1722
 ERROR_RESOURCE_PROPERTIES_STORED = 5024
 ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND = 5078
+ERROR_CLUSTER_RESOURCE_LOCKED_STATUS = 5960
 # The object does not exist, or was deleted while its handle was open.
 GONE = {5006, 5007, 5012, 5013, 5042}
 
@@ -40,6 +41,7 @@ TYPE_PRIVATE_FORMATS = 0x2000091
 ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005}
 
 GOAL_ONLINE, GOAL_OFFLINE, GOAL_STATE = 1, 2, 3
+REQUEST_MOVE = 3
 
 FORMAT_COLUMNS = 4
 
@@ -124,6 +126,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportGetPosition": (DWORD, c_size_t, POINTER(Position)),
     "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),
     "ClusportGetIncidents": (DWORD, c_void_p, POINTER(IncidentFilter), POINTER(c_void_p)),
+    "ClusportPreviewRequest": (DWORD, c_void_p, DWORD, c_void_p, POINTER(c_void_p)),
     "ClusportDescribeType": (DWORD, c_void_p, c_wchar_p, c_char_p, POINTER(DWORD)),
     "ClusportSetRequestReason": (DWORD, c_void_p, c_wchar_p),
     "LocalFree": (c_void_p, c_void_p),
