@@ -491,6 +491,7 @@ static void service_close(struct service *s)
     own_requests_fini(s);
     holds_fini(s);
     json_decref(s->survey_cache.conditions);
+    json_decref(s->survey_cache.strays);
     if (s->listen_fd >= 0)
         close(s->listen_fd);
     for (size_t i = 0; i < ARRAY_SIZE(handled_signals); i++)

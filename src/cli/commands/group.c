@@ -12,6 +12,7 @@
 #include "cli/objects/last_error.h"
 #include "cli/objects/listing.h"
 #include "cli/objects/look_alike.h"
+#include "cli/objects/members.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/property_scope.h"
@@ -148,6 +149,15 @@ static int delete_resources(struct cli *cli, const struct cli_object *group)
     return exit_code;
 }
 
+static bool is_group_left_offline(struct cli *cli, const struct cli_object *o)
+{
+    _cleanup_members_ struct members all = members_read(cli, o->type, o->name);
+    for (const struct member *m = all.items; m < all.items + all.count; m++)
+        if (m->wants_online || !member_is(m, "Offline"))
+            return false;
+    return all.count > 0;
+}
+
 /* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could
  * stop them, but not delete them. */
 static int empty_group(struct cli *cli, const struct cli_object *o)
@@ -170,7 +180,8 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
         return EXIT_DONE;
     if (r == ERROR_ACCESS_DENIED)
         return cli_fail(cli, r, "cannot delete group '%s'", o->name);
-    r = OfflineClusterGroup(o->group);
+    /* Another offline would stop units that run without the cluster. */
+    r = is_group_left_offline(cli, o) ? ERROR_SUCCESS : OfflineClusterGroup(o->group);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot take group '%s' offline", o->name);
     const int exit_code =

@@ -85,6 +85,10 @@ static node_work find_node_work(uint32_t code)
         return read_advertised_timeouts;
     case DESCRIBE_UNITS:
         return describe_units;
+    case READ_UNIT_STATES:
+        return read_unit_states;
+    case STOP_UNITS:
+        return stop_units;
     case CHECK_NEW_RESOURCE:
         return check_new_resource;
     default:

@@ -66,7 +66,7 @@ void survey_unref(struct survey *s)
     json_t *const owned[] = {s->forecast,      s->needs,  s->nodes,      s->codes,
                              s->provided,      s->clocks, s->devices,    s->silent,
                              s->fence_devices, s->disks,  s->conditions, s->mounts,
-                             s->unread_types};
+                             s->unread_types,  s->strays, s->sequences};
     for (size_t i = 0; i < ARRAY_SIZE(owned); i++)
         json_decref(owned[i]);
     free(s);

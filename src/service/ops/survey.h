@@ -40,6 +40,9 @@ struct survey {
     json_t *disks;        /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
     json_t *mounts;       /* the same for LIST_MOUNTS */
     json_t *unread_types; /* its keys are the definitions for which timeouts.c awaits an answer */
+    /* These belong to stray_units.c. */
+    json_t *strays;
+    json_t *sequences; /* {RESOURCE: the sequence of its state when the nodes were asked} */
     /* These belong to survey_files.c. */
     json_t *needs;    /* [{"name", "active", "standby", "subject", "text"}] */
     json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
@@ -103,6 +106,12 @@ void survey_ask_for_disks(struct survey *s);
 void survey_report_disks(struct survey *s);
 /* Notes units that hide a crash, and units that start without the cluster. */
 void survey_ask_for_units(struct survey *s);
+bool resource_is_unit(const struct resource *r);
+/* The administrator may run such a resource by hand, so no remedy may stop it. */
+bool resource_is_left_to_administrator(const struct resource *r);
+/* Returns an object from each unit to the id of its resource. Of several resources, such as the
+ * instances of a clone, the one on this node counts. */
+json_t *survey_index_units(struct survey *s, const struct node *n);
 /* Returns the malloc'ed name of the resource's unit, or NULL. */
 char *survey_find_unit(struct survey *s, const struct resource *r);
 /* Notes our resources that have less time than their agents advertise. */

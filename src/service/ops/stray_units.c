@@ -1,0 +1,378 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/ops/stray_units.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "agent/unit_facts.h"
+#include "base/clock.h"
+#include "base/json_read.h"
+#include "base/json_text.h"
+#include "base/log.h"
+#include "base/quote.h"
+#include "base/rfc3339.h"
+#include "base/text.h"
+#include "base/unit_note.h"
+#include "service/node/node_work.h"
+
+/* The strays are a JSON object {NODE: {RESOURCE: stray}}, by the node's name and the resource's id.
+ * A stray has the "sequence" of the resource's state, the "time" when it was first found, and the
+ * names of the running "units" and "triggers". */
+
+#define STOP_TIMEOUT_USEC 30000000 /* the library gives up after a minute */
+
+/* ---- finding them ---- */
+
+/* A resource that is pending or has failed may be anywhere. */
+static bool may_stray_on(const struct resource *r, const struct node *n)
+{
+    if (!resource_is_unit(r) || resource_is_left_to_administrator(r))
+        return false;
+    return r->o.state == RESOURCE_OFFLINE ||
+           (r->o.state == RESOURCE_ONLINE && resource_node(r) != n);
+}
+
+bool stray_units_are_possible(const struct model *m)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        if (resource_is_unit(r) && (r->o.state == RESOURCE_OFFLINE || model_cluster(m)->is_mirror))
+            return true;
+    }
+    return false;
+}
+
+/* Returns NULL after a change of state, which may have started or stopped the unit. */
+static const struct resource *find_unchanged_resource(const struct model *m, const char *id,
+                                                      const json_t *sequence)
+{
+    const struct resource *r = model_resource(m, id);
+    return r && sequence && json_integer_value(sequence) == r->o.state_sequence ? r : NULL;
+}
+
+static bool is_part_of_running_resource(const struct model *m, const struct node *n,
+                                        const json_t *index, const json_t *unit)
+{
+    const json_t *wholes = json_object_get(unit, "PartOf");
+    for (size_t i = 0; i < json_array_size(wholes); i++) {
+        const char *whole = json_string_value(json_array_get(wholes, i));
+        const struct resource *r = model_resource(m, json_text_field(index, whole ? whole : ""));
+        if (r && !may_stray_on(r, n))
+            return true;
+    }
+    return false;
+}
+
+static const json_t *find_known_stray(const struct survey *s, const char *node, const char *id)
+{
+    const json_t *stray =
+        json_object_get(json_object_get(s->service->survey_cache.strays, node), id);
+    return find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence")) ? stray
+                                                                                            : NULL;
+}
+
+/* A unit that is another resource, or a part of one, runs because the cluster wants it to. */
+static void add_stray_if_running(struct survey *s, const struct node *n, const struct resource *r,
+                                 const json_t *index, const json_t *walk)
+{
+    json_auto_t *units = json_array(), *triggers = json_array();
+    for (size_t i = 0; i < json_array_size(walk); i++) {
+        const json_t *unit = json_array_get(walk, i);
+        const char *name = json_text_field(unit, "name"), *kind = strrchr(name, '.');
+        if (unit_is_down(unit) || (i > 0 && json_object_get(index, name)) ||
+            is_part_of_running_resource(survey_model(s), n, index, unit))
+            continue;
+        if (units_have_trigger(walk, unit))
+            survey_note_result(s, json_array_append_new(triggers, json_string(name)));
+        else if (i == 0 || (kind && strcmp(kind, ".service") == 0))
+            survey_note_result(s, json_array_append_new(units, json_string(name)));
+    }
+    if (json_array_size(units) == 0)
+        return;
+    const json_t *known = find_known_stray(s, n->o.name, r->o.id);
+    char now[RFC3339_SIZE];
+    rfc3339_format_ms(clock_now_ns(CLOCK_REALTIME), now);
+    json_t *stray = json_pack("{s:I, s:s, s:O, s:O}", "sequence", (json_int_t)r->o.state_sequence,
+                              "time", known ? json_text_field(known, "time") : now, "units", units,
+                              "triggers", triggers);
+    survey_note_result(s,
+                       json_object_set_new(json_object_get(s->strays, n->o.name), r->o.id, stray));
+}
+
+/* A node without an answer gets no entry. */
+static void on_unit_states_read(struct survey *s, const struct survey_answer *a)
+{
+    const struct node *n = survey_error(s) || a->code ? NULL : model_node(survey_model(s), a->node);
+    if (!n)
+        return;
+    json_auto_t *answer = NULL, *index = survey_index_units(s, n);
+    const char *unit;
+    const json_t *value;
+    if (json_text_parse(a->data, a->size, NULL, &answer) == -ENOMEM)
+        s->lacks_memory = true;
+    survey_note_result(s, json_object_set_new(s->strays, n->o.name, json_object()));
+    json_object_foreach (index, unit, value) {
+        const char *id = json_string_value(value);
+        const struct resource *r =
+            find_unchanged_resource(survey_model(s), id, json_object_get(s->sequences, id));
+        if (r && may_stray_on(r, n))
+            add_stray_if_running(s, n, r, index, json_object_get(answer, unit));
+    }
+}
+
+static void ask_with_units(struct survey *s, const char *node, uint32_t question,
+                           const json_t *names, survey_answered *answered)
+{
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    if (json_text_append(names, &text) < 0 || buffer_append(&text, "", 1) < 0)
+        s->lacks_memory = true;
+    else
+        survey_ask(s, node, question, (const char *)text.data, answered);
+}
+
+/* A wanted resource may be about to start, so its request must not wait. */
+static bool is_stopped_again(const struct resource *r, const struct model_command *in)
+{
+    const struct object *o = in->kind == COMMAND_OFFLINE_GROUP ? &r->group->o : &r->o;
+    return r->o.state == RESOURCE_OFFLINE && !r->want_online && may_stray_on(r, NULL) &&
+           text_equal(o->id, in->object_id);
+}
+
+/* With a command, only the resources that it stops again count. */
+static void ask_node_for_strays(struct survey *s, const struct node *n,
+                                const struct model_command *in)
+{
+    json_auto_t *index = survey_index_units(s, n), *names = json_array();
+    const char *unit;
+    const json_t *id;
+    json_object_foreach (index, unit, id) {
+        const struct resource *r = model_resource(survey_model(s), json_string_value(id));
+        if (in ? !is_stopped_again(r, in) : !may_stray_on(r, n))
+            continue;
+        survey_note_result(s, json_array_append_new(names, json_string(unit)));
+        survey_note_result(
+            s, json_object_set_new(s->sequences, r->o.id, json_integer(r->o.state_sequence)));
+    }
+    if (json_array_size(names) > 0)
+        ask_with_units(s, n->o.name, READ_UNIT_STATES, names, on_unit_states_read);
+}
+
+static void ask_nodes_for_strays(struct survey *s, const struct model_command *in)
+{
+    const struct map *nodes = model_objects(survey_model(s), OBJECT_NODE);
+    s->strays = json_object();
+    s->sequences = json_object();
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        if (survey_can_ask(n) && n->o.state != NODE_DOWN)
+            ask_node_for_strays(s, n, in);
+    }
+}
+
+void survey_ask_for_strays(struct survey *s)
+{
+    ask_nodes_for_strays(s, NULL);
+}
+
+/* Silence is no repair, so a node without an answer keeps its strays. */
+void survey_report_strays(struct survey *s)
+{
+    json_t **known = &s->service->survey_cache.strays;
+    if (survey_error(s) || !s->strays)
+        return;
+    if (*known)
+        survey_note_result(s, json_object_update(*known, s->strays));
+    else
+        *known = json_incref(s->strays);
+}
+
+/* ---- reporting them ---- */
+
+static json_t *list_units_to_stop(const json_t *stray)
+{
+    json_auto_t *names = json_copy(json_object_get(stray, "triggers"));
+    return json_array_extend(names, json_object_get(stray, "units")) < 0 ? NULL
+                                                                         : json_incref(names);
+}
+
+static const char *name_first_unit(const json_t *stray)
+{
+    return json_string_value(json_array_get(json_object_get(stray, "units"), 0));
+}
+
+static char *advise_on_stray(const struct resource *r, const struct node *n, const json_t *stray)
+{
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    if (r->o.state == RESOURCE_OFFLINE)
+        return text_format("To stop it: clusport resource offline %s",
+                           shell_escaped_name(r->o.name));
+    json_auto_t *names = list_units_to_stop(stray);
+    buffer_printf(&text, "To stop it, run on %s: systemctl stop", n->o.name);
+    for (size_t i = 0; i < json_array_size(names); i++)
+        buffer_printf(&text, " %s", shell_escaped(json_string_value(json_array_get(names, i))));
+    return buffer_append(&text, "", 1) < 0 ? NULL : strdup((const char *)text.data);
+}
+
+static json_t *make_stray_condition(const struct resource *r, const struct node *n,
+                                    const json_t *stray)
+{
+    const struct node *owner = r->o.state == RESOURCE_ONLINE ? resource_node(r) : NULL;
+    _cleanup_free_ char *remedy = advise_on_stray(r, n, stray);
+    _cleanup_free_ char *text = text_format("%s is %s%s, but %s runs without the cluster",
+                                            r->o.name, owner ? "Online on " : "Offline",
+                                            owner ? owner->o.name : "", name_first_unit(stray));
+    return json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "kind", NOTE_KIND_UNIT_ACTIVE,
+                     "subject", r->o.name, "group", r->group->o.name, "node", n->o.name, "text",
+                     text, "time", json_text_field(stray, "time"), "remedy", remedy);
+}
+
+int stray_units_append_conditions(json_t *list, const struct service *s)
+{
+    const struct model *m = pipeline_model(s->pipeline);
+    const char *node, *id;
+    json_t *of_node;
+    const json_t *stray;
+    json_object_foreach (s->survey_cache.strays, node, of_node) {
+        const struct node *n = model_node(m, node);
+        json_object_foreach (of_node, id, stray) {
+            const struct resource *r =
+                find_unchanged_resource(m, id, json_object_get(stray, "sequence"));
+            if (r && n && n->o.state != NODE_DOWN && may_stray_on(r, n) &&
+                json_array_append_new(list, make_stray_condition(r, n, stray)) < 0)
+                return -ENOMEM;
+        }
+    }
+    return 0;
+}
+
+/* ---- stopping them ---- */
+
+/* It is in the call's arena. */
+struct stray_stop {
+    struct request *request;
+    struct model_command command;
+    stray_units_stopped *stopped;
+};
+
+static void end_stray_stop(struct stray_stop *stop, uint32_t code)
+{
+    if (code)
+        request_reply(stop->request, code);
+    else
+        stop->stopped(stop->request, &stop->command);
+}
+
+/* The survey keeps a node's strays until they have stopped. */
+static void on_units_stopped(struct survey *s, const struct survey_answer *a)
+{
+    json_t *known = json_object_get(s->service->survey_cache.strays, a->node);
+    json_t *of_node = json_object_get(s->strays, a->node);
+    bool is_unchanged = !survey_error(s);
+    const char *id;
+    const json_t *stray;
+    json_object_foreach (of_node, id, stray) {
+        if (a->code == ERR_SUCCESS)
+            json_object_del(known, id);
+        is_unchanged = is_unchanged && find_unchanged_resource(survey_model(s), id,
+                                                               json_object_get(stray, "sequence"));
+    }
+    if (a->code == ERR_IO_PENDING && is_unchanged)
+        survey_ask(s, a->node, STOP_UNITS, a->input, on_units_stopped);
+    else if (a->code == ERR_SUCCESS)
+        json_object_clear(of_node);
+}
+
+static void on_strays_stopped(struct survey *s)
+{
+    struct stray_stop *stop = s->context;
+    uint32_t code = survey_error(s);
+    const char *node;
+    json_t *of_node;
+    json_object_foreach (s->strays, node, of_node) {
+        const json_t *stray = json_object_iter_value(json_object_iter(of_node));
+        if (code || !stray)
+            continue;
+        _cleanup_free_ char *text =
+            text_format("%s has not stopped on %s; 'systemctl status' there says why",
+                        name_first_unit(stray), node);
+        code = text ? request_add_warning(stop->request, text) : ERR_NOT_ENOUGH_MEMORY;
+    }
+    end_stray_stop(stop, code);
+}
+
+static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *of_node)
+{
+    json_auto_t *names = json_array();
+    const char *id;
+    const json_t *stray;
+    void *next;
+    json_object_foreach_safe (of_node, next, id, stray) {
+        const struct resource *r =
+            find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
+        if (!r) {
+            json_object_del(of_node, id);
+            continue;
+        }
+        json_auto_t *own = list_units_to_stop(stray);
+        survey_note_result(s, json_array_extend(names, own));
+        log_info("stopping_stray_unit resource=%s node=%s unit=%s", log_quote(r->o.name),
+                 log_quote(node), log_quote(name_first_unit(stray)));
+    }
+    if (json_array_size(names) > 0)
+        ask_with_units(s, node, STOP_UNITS, names, on_units_stopped);
+}
+
+static void on_strays_found(struct survey *found)
+{
+    struct stray_stop *stop = found->context;
+    struct survey *s = survey_error(found) ? NULL
+                                           : survey_begin(stop->request, STOP_TIMEOUT_USEC,
+                                                          on_strays_stopped, stop);
+    const char *node;
+    json_t *of_node;
+    if (!s) {
+        end_stray_stop(stop, survey_error(found) ? survey_error(found) : ERR_NOT_ENOUGH_MEMORY);
+        return;
+    }
+    s->request = NULL; /* the repeated questions would use up the client's quota */
+    s->strays = json_incref(found->strays);
+    json_object_foreach (s->strays, node, of_node)
+        ask_node_to_stop_strays(s, node, of_node);
+    survey_unref(s);
+}
+
+static bool is_any_stopped_again(const struct model *m, const struct model_command *in)
+{
+    const struct resource *r =
+        in->kind == COMMAND_OFFLINE_RESOURCE ? model_resource(m, in->object_id) : NULL;
+    const struct group *g =
+        in->kind == COMMAND_OFFLINE_GROUP ? model_group(m, in->object_id) : NULL;
+    for (size_t i = 0; g && i < g->resources.count; i++)
+        if (is_stopped_again(g->resources.items[i], in))
+            return true;
+    return r && is_stopped_again(r, in);
+}
+
+void stray_units_stop(struct request *r, struct model_command *command,
+                      stray_units_stopped *stopped)
+{
+    if (!is_any_stopped_again(request_model(r), command) || r->service->options->is_replayed ||
+        !pipeline_knows_states(r->service->pipeline)) {
+        stopped(r, command);
+        return;
+    }
+    struct stray_stop *stop = request_alloc(r, sizeof(*stop));
+    struct survey *s = stop && request_copy_command(r, command, &stop->command)
+                           ? survey_begin(r, SURVEY_TIMEOUT_USEC, on_strays_found, stop)
+                           : NULL;
+    if (!s) {
+        request_reply(r, ERR_NOT_ENOUGH_MEMORY);
+        return;
+    }
+    stop->request = r;
+    stop->stopped = stopped;
+    s->request = NULL; /* no quota may keep a client from stopping something */
+    ask_nodes_for_strays(s, &stop->command);
+    survey_unref(s);
+}
