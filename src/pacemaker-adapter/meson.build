@@ -97,6 +97,7 @@ if has_adapter
     'report/text.c',
     'report/timing.c',
     'report/unreported.c',
+    'report/waits.c',
     'scheduler/simulated_cib.c',
     'scheduler/transition.c',
     'snapshot.c',
