@@ -14,6 +14,7 @@
 #include "service/ops/disk_guard.h"
 #include "service/ops/disk_paths.h"
 #include "service/ops/replica_guard.h"
+#include "service/ops/stray_units.h"
 #include "service/setting_warnings.h"
 
 #define PENDING_ACCURACY_USEC 10000u
@@ -347,9 +348,14 @@ static void request_submit(struct request *r, struct model_command *command)
     request_answer(r, code);
 }
 
+static void on_replicas_guarded(struct request *r, struct model_command *command)
+{
+    stray_units_stop(r, command, request_submit);
+}
+
 static void on_disks_guarded(struct request *r, struct model_command *command, size_t, void *)
 {
-    replica_guard_check(r, command, request_submit);
+    replica_guard_check(r, command, on_replicas_guarded);
 }
 
 void request_end(struct request *r, struct model_command *command, uint32_t code)
@@ -364,7 +370,7 @@ void request_end(struct request *r, struct model_command *command, uint32_t code
         request_answer(r, code);
         return;
     }
-    replica_guard_check(r, command, request_submit);
+    replica_guard_check(r, command, on_replicas_guarded);
 }
 
 /* Without the leader's answer, the last known state decides. */
