@@ -7,6 +7,7 @@
 #include "engine/pacemaker/mismatch.h"
 #include "engine/unused_state.h"
 #include "model/forecast.h"
+#include "service/crash_loops.h"
 #include "service/forgotten_engine.h"
 #include "service/ops/disk_paths.h"
 #include "service/ops/survey.h"
@@ -183,6 +184,9 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     if (q.max_wait > 0 && forecast_add_notes(stored, forecast) < 0)
         return NULL;
     if (q.max_wait == 0 && forecast_add_conditions(stored, forecast) < 0)
+        return NULL;
+    if (q.max_wait == 0 && !r->service->options->is_replayed &&
+        crash_loops_add_conditions(request_model(r), forecast) < 0)
         return NULL;
     /* This node would refuse the commands, and Pacemaker would drop what its own tools change. */
     if (!pipeline_knows_states(p) && !pipeline_corosync_wait(p) &&
