@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "clusport.h"
 #include "lib/api.h"
+#include "rpc/listener_report.h"
 
 /* The functions of clusport.h that say what would happen and what has happened, and the
  * remedies. */
@@ -303,6 +304,21 @@ DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWSTR lpszReason)
     return utf16_length(reason) > LONGEST_REASON
                ? ERR_INVALID_PARAMETER
                : session_set_request_reason(cluster->session, reason);
+}
+
+static_assert(CLUSPORT_FAILING_MS == LISTENER_FAILING_MS);
+
+DWORD WINAPI ClusportReportListener(HCLUSTER hCluster, const char *pszName, const char *pszFailure,
+                                    DWORD dwFailingMs)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!pszName || !*pszName || (pszFailure && !*pszFailure))
+        return ERR_INVALID_PARAMETER;
+    return session_report_listener(cluster->session, pszName, pszFailure, dwFailingMs);
 }
 
 /* ---- remedies ---- */

@@ -126,6 +126,11 @@ uint32_t session_ask(struct session *s, const struct rpc_op *op, void *args,
  * Returns a Win32 code. */
 uint32_t session_set_request_reason(struct session *s, const char *reason);
 
+/* Has the session's thread tell the service that a listener fails, or has succeeded if `failure` is
+ * NULL. It repeats a failure on each later connection, and never waits. Returns a Win32 code. */
+uint32_t session_report_listener(struct session *s, const char *name, const char *failure,
+                                 uint32_t failing_ms);
+
 /* ---- functions for notification ports ---- */
 
 /* Returns the feed of the current connection, which is mapped once for each connection. The feed

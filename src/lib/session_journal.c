@@ -116,6 +116,7 @@ static void run_due_task_locked(struct session *s)
 static struct session_read *next_read_locked(struct session *s)
 {
     run_due_task_locked(s);
+    session_send_reports_locked(s);
     while (!s->reads && !s->ending) {
         const struct timespec due = {s->task_due_ms / 1000, s->task_due_ms % 1000 * NS_PER_MS};
         if (s->task)
@@ -123,6 +124,7 @@ static struct session_read *next_read_locked(struct session *s)
         else
             pthread_cond_wait(&s->read_wanted, &s->lock);
         run_due_task_locked(s);
+        session_send_reports_locked(s);
     }
     struct session_read *r = s->reads;
     if (r) {
@@ -168,14 +170,18 @@ static bool start_reader_locked(struct session *s)
     return s->reader_runs;
 }
 
+bool session_wake_reader_locked(struct session *s)
+{
+    pthread_cond_signal(&s->read_wanted);
+    return s->reader_runs || start_reader_locked(s);
+}
+
 uint32_t session_read_journal(struct session *s, struct session_read *r)
 {
     pthread_mutex_lock(&s->lock);
-    bool taken = s->reader_runs || start_reader_locked(s);
-    if (taken) {
+    const bool taken = session_wake_reader_locked(s);
+    if (taken)
         add_read_locked(s, r);
-        pthread_cond_signal(&s->read_wanted);
-    }
     pthread_mutex_unlock(&s->lock);
     return taken ? 0 : ERR_NOT_ENOUGH_MEMORY;
 }
@@ -183,11 +189,10 @@ uint32_t session_read_journal(struct session *s, struct session_read *r)
 uint32_t session_repeat(struct session *s, session_task *task)
 {
     pthread_mutex_lock(&s->lock);
-    const bool taken = s->reader_runs || start_reader_locked(s);
+    const bool taken = session_wake_reader_locked(s);
     if (taken) {
         s->task = task;
         s->task_due_ms = 0;
-        pthread_cond_signal(&s->read_wanted);
     }
     pthread_mutex_unlock(&s->lock);
     return taken ? 0 : ERR_NOT_ENOUGH_MEMORY;

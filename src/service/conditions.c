@@ -8,6 +8,7 @@
 #include "base/rfc3339.h"
 #include "base/text.h"
 #include "engine/fixed_parameter.h"
+#include "service/failing_listeners.h"
 #include "service/holds.h"
 #include "service/node/disk.h"
 
@@ -91,7 +92,9 @@ static int append_storage_condition(json_t *list, const struct service *s)
 
 int conditions_append_own(json_t *list, const struct service *s)
 {
-    return append_storage_condition(list, s) < 0 ? -1 : holds_append_conditions(list, s);
+    if (append_storage_condition(list, s) < 0 || holds_append_conditions(list, s) < 0)
+        return -1;
+    return failing_listeners_append_conditions(list, s);
 }
 
 int conditions_append_ignored_values(json_t *list, const struct model *m)

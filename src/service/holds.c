@@ -27,10 +27,10 @@ constexpr uint64_t LAST_LOOK_USEC = 1000000;
 struct hold {
     struct hold *next;
     char holder[HOLDER_SIZE];
-    char program[160];        /* for people */
-    uint32_t wait_ms, leader; /* what was confirmed, and by which node */
-    int64_t asked_ms;         /* CLOCK_MONOTONIC */
-    int64_t stuck_since_ns;   /* since 1970, or 0 */
+    char program[PROGRAM_TEXT_SIZE]; /* for people */
+    uint32_t wait_ms, leader;        /* what was confirmed, and by which node */
+    int64_t asked_ms;                /* CLOCK_MONOTONIC */
+    int64_t stuck_since_ns;          /* since 1970, or 0 */
     char name[];
 };
 
@@ -41,6 +41,16 @@ void hold_describe_process(const struct service *s, uint32_t pid, char ret[HOLDE
     struct proc_stat stat;
     snprintf(ret, HOLDER_SIZE, "%s/%" PRIu32 "/%" PRIu64, s->options->node_name, pid,
              proc_read_stat((pid_t)pid, &stat) ? stat.start_ticks : 0);
+}
+
+void hold_describe_program(const struct principal *program, char ret[PROGRAM_TEXT_SIZE])
+{
+    if (program->pid != 0)
+        snprintf(ret, PROGRAM_TEXT_SIZE, "process %" PRIu32 " (%s)", program->pid,
+                 program->program);
+    else
+        snprintf(ret, PROGRAM_TEXT_SIZE, "a program of %s", program->name);
+    text_make_utf8(ret);
 }
 
 /* Returns the pid of a described process, or 0. Its start is 0 if that was unknown. */
@@ -154,7 +164,6 @@ bool hold_renew(struct service *s, const struct hold_report *report)
 
 void hold_confirm(struct service *s, const struct hold_report *report)
 {
-    const struct principal *program = report->program;
     struct hold **at = find_hold(s, report->name);
     if (!*at) {
         const size_t size = strlen(report->name) + 1;
@@ -165,12 +174,7 @@ void hold_confirm(struct service *s, const struct hold_report *report)
     }
     struct hold *h = *at;
     snprintf(h->holder, sizeof(h->holder), "%s", report->holder);
-    if (program->pid != 0)
-        snprintf(h->program, sizeof(h->program), "process %" PRIu32 " (%s)", program->pid,
-                 program->program);
-    else
-        snprintf(h->program, sizeof(h->program), "a program of %s", program->name);
-    text_make_utf8(h->program);
+    hold_describe_program(report->program, h->program);
     h->wait_ms = report->wait_ms;
     h->leader = pipeline_leader(s->pipeline);
     hold_renew(s, report);

@@ -10,6 +10,7 @@
  * gives up a silent one, reports a stuck one, and tells the leader of an exit. */
 
 #define HOLDER_SIZE 384 /* enough for the longest name of a node, two numbers and a port's id */
+#define PROGRAM_TEXT_SIZE 160
 
 struct hold_report {
     const char *name, *holder;
@@ -31,6 +32,8 @@ void holds_fini(struct service *s);
 
 /* Writes the text by which this node recognizes a process later: `local` of cluster_reader. */
 void hold_describe_process(const struct service *s, uint32_t pid, char ret[HOLDER_SIZE]);
+/* Writes a text for people, such as "process 4711 (clusport)". */
+void hold_describe_program(const struct principal *program, char ret[PROGRAM_TEXT_SIZE]);
 /* These return 0, or -1 if out of memory. */
 int holds_append_conditions(json_t *list, const struct service *s);
 int holds_add_readers(const struct model *m, json_t *status); /* to ClusportGetJournalStatus() */

@@ -28,6 +28,7 @@ static void service_client_close(void *data)
     if (*c->holder)
         readers_end(c->service, c->holder);
     free(c->request_reason);
+    json_decref(c->failing_listeners);
     map_destroy(c->loss_handles);
     free(c);
 }

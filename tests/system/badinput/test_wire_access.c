@@ -24,7 +24,7 @@ static const char commands[] =
     "AddGroupSetDependency RemoveGroupSetDependency AddGroupToGroupSetDependency "
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
     "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
-    "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure CheckCreation "
+    "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure CheckCreation ReportListener "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
 static bool is_command(const struct rpc_op *op)

@@ -96,6 +96,46 @@ static void a_reason_outlasts_the_connection(void **state)
     assert_contains(get_incidents((CLUSPORT_INCIDENT_FILTER){.ullId = 2}), "\"reason\":null");
 }
 
+static bool status_has(const char *part)
+{
+    static char status[1 << 16];
+    DWORD size = sizeof(status);
+    assert_ok(ClusportGetJournalStatus(cluster, status, &size));
+    return strstr(status, part);
+}
+
+static void await_status(const char *part, bool is_present)
+{
+    for (int i = 0; status_has(part) != is_present; i++) {
+        assert_true(i < 6000);
+        Sleep(10);
+    }
+}
+
+static void a_failing_listener_is_a_condition_until_it_succeeds(void **state)
+{
+    assert_int_equal(ClusportReportListener(NULL, "dns", NULL, 0), ERROR_INVALID_HANDLE);
+    assert_int_equal(ClusportReportListener(cluster, NULL, NULL, 0), ERROR_INVALID_PARAMETER);
+    assert_int_equal(ClusportReportListener(cluster, "", NULL, 0), ERROR_INVALID_PARAMETER);
+    assert_int_equal(ClusportReportListener(cluster, "dns", "", 0), ERROR_INVALID_PARAMETER);
+    assert_ok(ClusportReportListener(cluster, "brief", "refused", CLUSPORT_FAILING_MS - 1));
+    assert_ok(ClusportReportListener(cluster, "dns", "no \xff answer", CLUSPORT_FAILING_MS));
+    await_status("no ? answer", true);
+    assert_false(status_has("brief"));
+    service_restart(service);
+    await_status("the listener 'dns' keeps failing in process", true);
+    assert_false(status_has("brief"));
+    assert_ok(ClusportReportListener(cluster, "dns", NULL, 0));
+    await_status("listener-failing", false);
+
+    char name[400];
+    for (int i = 1; i <= 64; i++) {
+        snprintf(name, sizeof(name), "%-300d", i);
+        assert_int_equal(ClusportReportListener(cluster, name, name, INFINITE),
+                         i < 64 ? ERROR_SUCCESS : ERROR_NOT_ENOUGH_QUOTA);
+    }
+}
+
 static void one_machine_answers_what_would_happen(void **state)
 {
     HGROUP group;
@@ -191,6 +231,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         OWN_CLUSTER_TEST(filters_select_incidents, cluster_setup),
         OWN_CLUSTER_TEST(a_reason_outlasts_the_connection, cluster_setup),
+        OWN_CLUSTER_TEST(a_failing_listener_is_a_condition_until_it_succeeds, cluster_setup),
         OWN_CLUSTER_TEST(one_machine_answers_what_would_happen, cluster_setup),
         OWN_CLUSTER_TEST(a_forecast_folds_only_neighbours_that_are_alike, cluster_setup),
         OWN_CLUSTER_TEST(the_preview_of_a_change_checks_its_arguments, cluster_setup),
