@@ -31,6 +31,10 @@ void hook_batch_add(struct hook_batch *b, const CLUSPORT_NOTIFICATION *n)
         b->lines.data[b->lines.size - 1] = '\n'; /* in place of the NUL */
     if (buffer_append(&b->lines, n->pszFormatted, strlen(n->pszFormatted) + 1) < 0)
         or_exit(NULL);
+    if (n->ullRevision && !n->fInitial) {
+        b->first_change = b->first_change ?: n->ullRevision;
+        b->time_ns = n->llTime;
+    }
     b->has_initial |= n->fInitial;
     b->has_loss |= strcmp(n->pszKind, "port.lost") == 0;
 }
@@ -76,6 +80,23 @@ DWORD hook_batch_collect(struct hook_batch *b, const CLUSPORT_NOTIFICATION *firs
 const char *hook_batch_lines(const struct hook_batch *b)
 {
     return b->count > 0 ? (const char *)b->lines.data : "";
+}
+
+json_t *hook_batch_last_event(const struct hook_batch *b)
+{
+    const char *lines = hook_batch_lines(b), *before = strrchr(lines, '\n');
+    return *lines ? or_exit(json_loads(before ? before + 1 : lines, JSON_ALLOW_NUL, NULL)) : NULL;
+}
+
+char *hook_batch_summary(const struct hook_batch *b)
+{
+    json_auto_t *event = hook_batch_last_event(b);
+    if (!event)
+        return or_exit(strdup("the empty state"));
+    return formatted_text("%s%s %s (revision %lld)",
+                          b->count > 1 ? "the batch that ends with " : "",
+                          json_text_field(event, "kind"), json_text_field(event, "name"),
+                          (long long)json_number_field(event, "revision"));
 }
 
 void hook_batch_fini(struct hook_batch *b)

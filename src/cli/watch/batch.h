@@ -3,6 +3,7 @@
 #define CLI_WATCH_BATCH_H
 
 #include <clusport.h>
+#include <jansson.h>
 
 #include "base/buffer.h"
 #include "cli/requests/deadline.h"
@@ -15,10 +16,12 @@ struct hook_batch {
     struct buffer lines;
     uint64_t count;
     ULONGLONG first_revision;
-    ULONGLONG turn;   /* with --once-per-cluster; 0 if it has only port.stale */
-    bool has_loss;    /* it has port.lost */
-    bool has_initial; /* it has events of a snapshot */
-    bool has_current; /* it has port.current, perhaps by WATCH_OWN_KEY */
+    ULONGLONG first_change; /* revision of its first change of the cluster, or 0 */
+    int64_t time_ns;        /* time of its last change, or 0 */
+    ULONGLONG turn;         /* with --once-per-cluster; 0 if it has only port.stale */
+    bool has_loss;          /* it has port.lost */
+    bool has_initial;       /* it has events of a snapshot */
+    bool has_current;       /* it has port.current, perhaps by WATCH_OWN_KEY */
 };
 
 struct hook_batch_source {
@@ -35,7 +38,10 @@ void hook_batch_add(struct hook_batch *b, const CLUSPORT_NOTIFICATION *n);
  * events. Returns a Win32 code, and WAIT_TIMEOUT if the snapshot is incomplete at the deadline. */
 DWORD hook_batch_collect(struct hook_batch *b, const CLUSPORT_NOTIFICATION *first,
                          struct hook_batch_source *s, uint64_t max_count);
-const char *hook_batch_lines(const struct hook_batch *b); /* as hook_run() takes them */
+const char *hook_batch_lines(const struct hook_batch *b);  /* a newline is between two events */
+json_t *hook_batch_last_event(const struct hook_batch *b); /* returns NULL if it has none */
+/* Returns a malloc'ed text such as "resource.state web (revision 17)". */
+char *hook_batch_summary(const struct hook_batch *b);
 void hook_batch_fini(struct hook_batch *b);
 
 #endif

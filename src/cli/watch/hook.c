@@ -14,7 +14,6 @@
 #include <sys/pidfd.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
-#include <sysexits.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -27,11 +26,9 @@
 #include "cli/text/text.h"
 #include "cli/watch/program.h"
 
-#define GRACE_MS 5000        /* time between SIGTERM and SIGKILL */
-#define GROUP_POLL_MS 20     /* no descriptor tells the end of a process group */
-#define TRIES 3              /* attempts per event with --pipe */
-#define FIRST_DELAY_MS 1000u /* delay of a retry, which doubles with each attempt */
-#define LONGEST_DELAY_MS 30000u
+#define GRACE_MS 5000    /* time between SIGTERM and SIGKILL */
+#define GROUP_POLL_MS 20 /* no descriptor tells the end of a process group */
+#define TRIES 3          /* attempts per event with --pipe */
 /* Linux starts no program with a longer variable. Its name counts too. */
 #define MAX_VARIABLE_SIZE (128u << 10)
 /* Some shells stay between the watch and a script. SIGTERM would end them first, and so hide that
@@ -184,25 +181,6 @@ static void hook_terminate(pid_t pid, int *ret_status)
 
 /* ---- the events of one run ---- */
 
-/* Returns the last event, or NULL if there is none. */
-static json_t *parse_last_event(const char *lines)
-{
-    const char *before = strrchr(lines, '\n');
-    return *lines ? or_exit(json_loads(before ? before + 1 : lines, JSON_ALLOW_NUL, NULL)) : NULL;
-}
-
-/* Returns a malloc'ed text such as "resource.state web (revision 17)". */
-static char *event_summary(const char *lines)
-{
-    json_auto_t *event = parse_last_event(lines);
-    if (!event)
-        return or_exit(strdup("the empty state"));
-    return formatted_text("%s%s %s (revision %lld)",
-                          strchr(lines, '\n') ? "the batch that ends with " : "",
-                          json_text_field(event, "kind"), json_text_field(event, "name"),
-                          (long long)json_number_field(event, "revision"));
-}
-
 /* An alert is about one event. The others of a batch are not parsed, which would take most of the
  * time, so the alert forgets what they may have changed. */
 static void show_event_to_alert(struct alert *a, json_t *last, const char *lines)
@@ -227,18 +205,6 @@ static int memory_file_with(const char *lines)
     return fd;
 }
 
-/* Reports how the hook ended. The watch continues with the next event. */
-static void report_hook_exit(struct cli *cli, const struct hook *h, const char *lines, int status)
-{
-    char *summary = event_summary(lines), *format = describe_script_format(h->command);
-    cli_fail(cli, 0, "'%s' ended with %s %d at %s%s%s", h->command,
-             WIFEXITED(status) ? "exit code" : "signal",
-             WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), summary,
-             format ? "; " : "", format ? format : "");
-    free(format);
-    free(summary);
-}
-
 /* sh has printed a reason, but for a script with CRLF that is only "not found". */
 static int report_unusable_hook(struct cli *cli, const struct hook *h)
 {
@@ -249,59 +215,31 @@ static int report_unusable_hook(struct cli *cli, const struct hook *h)
     return exit_code;
 }
 
-/* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of
- * the time of --retry. The short delays after the first are not reported. */
-static void plan_next_attempt(struct cli *cli, const struct hook *h, const char *lines,
-                              struct hook_attempts *attempts)
-{
-    const DWORD left_ms = deadline_left(&attempts->give_up);
-    const DWORD doubled_ms = FIRST_DELAY_MS << MIN(attempts->count - 1, 16u);
-    char *summary = event_summary(lines), *duration = duration_text(h->retry_ms);
-    const bool is_bounded = h->retry_ms != INFINITE;
-    const bool follows_longest_delay = doubled_ms / 2 >= LONGEST_DELAY_MS;
-    attempts->delay_ms = MIN(MIN(doubled_ms, LONGEST_DELAY_MS), left_ms);
-    if (left_ms == 0)
-        cli_fail(cli, 0, "gave up %s: '%s' still ended with exit code %d after %s", summary,
-                 h->command, EX_TEMPFAIL, duration);
-    else if (attempts->count == 1)
-        cli_note(cli, "'%s' ended with exit code %d at %s; retrying %s%s", h->command, EX_TEMPFAIL,
-                 summary, is_bounded ? "for up to " : "until it succeeds",
-                 is_bounded ? duration : "");
-    else if (follows_longest_delay)
-        cli_note(cli,
-                 "'%s' still ends with exit code %d at %s, after %u attempts; later events wait",
-                 h->command, EX_TEMPFAIL, summary, attempts->count);
-    free(duration);
-    free(summary);
-}
-
-static int hook_run_exec(struct cli *cli, struct hook *h, const char *lines,
+static int hook_run_exec(struct cli *cli, struct hook *h, const struct hook_batch *b,
                          struct hook_attempts *attempts)
 {
-    int input = memory_file_with(lines), status = 0;
-    json_auto_t *event = parse_last_event(lines);
-    attempts->delay_ms = 0;
+    const char *lines = hook_batch_lines(b);
+    const int input = memory_file_with(lines);
+    struct hook_ending ending = {};
+    json_auto_t *event = hook_batch_last_event(b);
     if (attempts->count == 0 || attempts->revision == 0)
         show_event_to_alert(&h->alert, event, lines);
-    if (attempts->count++ == 0)
-        attempts->give_up = deadline_after(h->retry_ms);
+    retry_count_attempt(&h->retry, b, attempts);
     pid_t pid = hook_spawn(h, input, -1, event);
     close(input);
     if (pid < 0)
         return cli_fail(cli, 0, "cannot start '%s': %s", h->command, strerror(errno));
-    if (!await_process_end(pid, (int)h->limit_ms, &status)) {
+    ending.is_late = !await_process_end(pid, (int)h->limit_ms, &ending.status);
+    if (ending.is_late) {
         char *limit = duration_text(h->limit_ms);
         cli_fail(cli, 0, "'%s' takes longer than %s", h->command, limit);
         free(limit);
-        hook_terminate(pid, &status);
+        hook_terminate(pid, &ending.status);
     }
-    const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    const int code = WIFEXITED(ending.status) ? WEXITSTATUS(ending.status) : -1;
     if ((code == 126 || code == 127) && command_lacks_program(h->command))
         return report_unusable_hook(cli, h);
-    if (code == EX_TEMPFAIL && h->retry_ms > 0)
-        plan_next_attempt(cli, h, lines, attempts);
-    else if (status != 0)
-        report_hook_exit(cli, h, lines, status);
+    retry_judge_attempt(cli, &h->retry, h->command, b, ending, attempts);
     return EXIT_DONE;
 }
 
@@ -382,11 +320,10 @@ static bool exchange_lines(struct hook *h, const char *line)
     }
 }
 
-static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event,
+static int hook_run_pipe(struct cli *cli, struct hook *h, const struct hook_batch *b,
                          struct hook_attempts *attempts)
 {
-    _cleanup_free_ char *line = join_two(event, "\n", "");
-    attempts->delay_ms = 0;
+    _cleanup_free_ char *line = join_two(hook_batch_lines(b), "\n", "");
     if (h->pid > 0 || hook_open_pipe(h)) {
         if (exchange_lines(h, line))
             return EXIT_DONE;
@@ -396,16 +333,17 @@ static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event,
             return EXIT_DONE;
         }
     }
-    _cleanup_free_ char *summary = event_summary(event),
+    _cleanup_free_ char *summary = hook_batch_summary(b),
                         *format = describe_script_format(h->command);
     return cli_fail(cli, 0, "'%s' did not confirm %s; %s", h->command, summary,
                     format ? format : "it must print a line for each event");
 }
 
-int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts)
+int hook_run(struct cli *cli, struct hook *h, const struct hook_batch *b,
+             struct hook_attempts *attempts)
 {
-    return h->is_pipe ? hook_run_pipe(cli, h, lines, attempts)
-                      : hook_run_exec(cli, h, lines, attempts);
+    attempts->delay_ms = 0;
+    return h->is_pipe ? hook_run_pipe(cli, h, b, attempts) : hook_run_exec(cli, h, b, attempts);
 }
 
 /* ---- the last events before a stop ---- */

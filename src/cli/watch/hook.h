@@ -7,17 +7,19 @@
 #include "cli/cli.h"
 #include "cli/requests/deadline.h"
 #include "cli/watch/alert.h"
+#include "cli/watch/batch.h"
+#include "cli/watch/retry.h"
 
 /* A hook is a program of the user's to which `watch` passes each event instead of printing it. */
 
 struct hook {
-    const char *command;    /* command for sh; NULL if events are printed */
-    bool is_pipe;           /* one process gets all events; otherwise each event starts one */
-    DWORD limit_ms;         /* time limit for one event */
-    DWORD retry_ms;         /* time for which --exec repeats an event; may be INFINITE */
-    int pid, input, output; /* process of --pipe and its pipes; pid is 0 if none runs */
-    uint64_t answers;       /* lines of that process that no event has taken yet */
-    ULONGLONG turn;         /* of the next events; 0 without one */
+    const char *command;      /* command for sh; NULL if events are printed */
+    bool is_pipe;             /* one process gets all events; otherwise each event starts one */
+    DWORD limit_ms;           /* time limit for one event */
+    int pid, input, output;   /* process of --pipe and its pipes; pid is 0 if none runs */
+    uint64_t answers;         /* lines of that process that no event has taken yet */
+    ULONGLONG turn;           /* of the next events; 0 without one */
+    struct retry_rules retry; /* for --exec */
     struct alert alert;
     /* These are for hook_defer_stop(). */
     bool defers_stop, is_finishing;
@@ -25,19 +27,12 @@ struct hook {
     struct deadline last_start; /* while it is finishing, no event begins after this */
 };
 
-/* The attempts to deliver one event. It is zeroed before the first. */
-struct hook_attempts {
-    ULONGLONG revision; /* revision of the event, or 0 if these attempts may be for several */
-    unsigned count;
-    struct deadline give_up;
-    DWORD delay_ms; /* time until the next attempt; 0 if none follows */
-};
-
-/* Passes an event's JSON to the hook and waits for its answer. For --exec `lines` may also have no
- * event, or several with a newline between them. Returns EXIT_DONE even if the hook reports a
- * failure. The events then count as handled, unless attempts->delay_ms asks for a retry. Any other
- * exit code means that they were not handled and an error was printed. */
-int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts);
+/* Passes a batch to the hook and waits for its answer. Only --exec takes one without exactly one
+ * event. Returns EXIT_DONE even if the hook fails. The events then count as handled, unless
+ * attempts->delay_ms asks for a retry. Any other exit code means that they were not handled and an
+ * error was printed. */
+int hook_run(struct cli *cli, struct hook *h, const struct hook_batch *b,
+             struct hook_attempts *attempts);
 void hook_end(struct hook *h); /* ends the process of --pipe */
 
 /* At a shutdown the watch gets SIGTERM after the service has ended, and perhaps before it has read

@@ -66,7 +66,7 @@ class Batches(CommandTest):
             self.assertEqual(first.wait(LIMIT), -signal.SIGTERM)
             self.assertEqual(outcome(*watch, "kill -KILL $PPID")[0], -signal.SIGKILL)
             self.assertEqual(len(self.done(*watch, "cat").splitlines()), count)
-            self.assertEqual(outcome(*watch, "cat", "--timeout", "0"), (124, "", ""))
+            self.assertEqual(outcome(*watch, "cat", "--timeout", "0")[:2], (124, ""))
 
     def test_retry(self) -> None:
         log = write(f"{self.service.folder}/log-of-retries")

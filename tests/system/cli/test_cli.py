@@ -565,7 +565,7 @@ class CommandLine(CommandTest):
             while os.read(master, 65536):
                 pass
         self.assertEqual((top.stderr.read(), top.wait(LIMIT)), ("", 0))
-        for options in ("--exec", "exit 3", "--once-per-cluster", "long"), ("--pipe", "cat", "--position", self.service.folder + "/long"):
+        for options in ("--exec", "exit 3", "--retry", "0", "--once-per-cluster", "long"), ("--pipe", "cat", "--position", self.service.folder + "/long"):
             self.done("watch", "--since", since, "--count", "5", "--filter", "resource.*", "--filter", "group.*", *options)
 
     def test_no_service(self):

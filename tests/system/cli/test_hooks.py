@@ -192,10 +192,10 @@ class Hooks(CommandTest):
         self.assertEqual({int(pid) for pid, _ in seen}, set(watches))
 
     def test_what_goes_wrong_is_said(self):
-        watch = self.watch("--filter", "group.added", "--count", "1", "--exec", "exit 3")
+        watch = self.watch("--filter", "group.added", "--count", "1", "--retry", "0", "--exec", "exit 3")
         self.make_groups(["fails"])
         self.assertRegex(self.ended(watch), r"ended with exit code 3 at group.added fails \(revision \d+\)")
-        watch = self.watch("--filter", "group.added", "--count", "1", "--limit", "200ms", "--exec", "exec sleep 60")
+        watch = self.watch("--filter", "group.added", "--count", "1", "--limit", "200ms", "--retry", "0", "--exec", "exec sleep 60")
         self.make_groups(["hangs"])
         self.assertIn("takes longer than 0.2 s", self.ended(watch))
 
@@ -344,7 +344,7 @@ class Hooks(CommandTest):
         self.assertEqual([second.stdout.readline() for _ in range(2)],
                          ["first turn\n", "second turn\n"])
         self.assertIsNone(first.poll())
-        self.assertEqual(outcome(*watch, "true", "--timeout", "0"), (124, "", ""))  # a standby
+        self.assertIn("standing by", self.refused(124, *watch, "true", "--timeout", "0"))
 
     def test_programs_that_take_turns_still_give_up(self):
         watch = ("watch", "--once-per-cluster", "both fail", "--since", str(self.revision()),

@@ -1,0 +1,187 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""A hook with a position is retried after a failure, and a watch says when it stands by."""
+
+import os
+import re
+import signal
+import subprocess
+
+from commands import CliTest, outcome
+from files import read, write
+from harness import CLUSPORT, LIMIT, main, until
+
+ADDED = "watch", "--filter", "group.added"
+NAME = 'echo "$CLUSPORT_NAME"'
+
+
+class Watches(CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        os.chmod(self.service.folder, 0o755)
+        self.service.options = ["--read-group", "nogroup"]
+        self.service.start()
+        self.log, self.down = write(f"{self.service.folder}/log"), write(f"{self.service.folder}/down")
+        self.position = f"{self.service.folder}/position"
+        self.places = ("--position", self.position), ("--once-per-cluster", "jobs")
+        self.since = "--since", str(self.revision())
+        self.sender = f"[ ! -e {self.down} ] || exit 7; {NAME}"
+
+    def add(self, *groups):
+        self.do(*(f"group create {name}" for name in groups))
+
+    def reader(self):
+        return next(iter(self.json("status").get("readers", [])), {})
+
+
+class Retries(Watches):
+    def test_a_receiver_that_comes_back_gets_all_events(self):
+        self.add("a", "b")
+        watches = [self.spawn(*ADDED, *self.since, *place, "--count", "2", "--exec", self.sender) for place in self.places]
+        for watch in watches:
+            self.assertRegex(watch.stderr.readline(), r"exit code 7 at group.added a .* retrying for up to [45] min.*'exit 0'")
+        os.unlink(self.down)
+        for watch in watches:
+            self.assertEqual((watch.communicate(timeout=LIMIT)[0], watch.returncode), ("a\nb\n", 0))
+
+    def test_a_timeout_or_a_signal_is_a_failure(self):
+        self.add("a", "b")
+        for name, failure in ("a", "exec sleep 600"), ("b", "kill -KILL $$"):
+            write(self.down)
+            code, output, errors = outcome(*ADDED, *self.since, *self.places[0], "--count", "1", "--limit", "3s", "--exec",
+                                           f"if rm {self.down} 2>/dev/null; then {failure}; fi; {NAME}")
+            self.assertEqual((code, output, "'exit 0'" in errors), (0, name + "\n", False), errors)
+
+    def test_some_failures_are_not_retried(self):
+        self.add("a")
+        alert = dict(os.environ, CRM_alert_recipient="")
+        for i, (options, hook, environment) in enumerate((((), "exit 127", None), ((), "exit 126", None), ((), "exit 1", alert),
+                                                          (("--retry", "0"), "exit 1", None), (None, "exit 1", None))):
+            place = ("--position", f"{self.position}{i}", *options) if options is not None else ()
+            code, _, errors = outcome(*ADDED, *self.since, *place, "--count", "1", "--exec", hook, env=environment)
+            self.assertEqual((code, errors.count("ended with"), "retrying" in errors, "--since" in errors),
+                             (0, 1, False, bool(place) and not environment), errors)
+
+    def test_a_backlog_shares_its_time_and_can_be_replayed(self):
+        self.add("a", "b", "c")
+        for place in self.places:
+            write(self.log)
+            code, _, errors = outcome(*ADDED, *self.since, *place, "--count", "3", "--retry", "1500ms", "--exec",
+                                      f"{NAME} >>{self.log}; exit 7")
+            calls = read(self.log).split()
+            self.assertEqual((code, calls[0], calls.count("b"), calls.count("c")), (0, "a", 1, 1), errors)
+            replayed = [self.done(*ADDED, "--since", since, "--count", "1", "--exec", NAME)
+                        for since in re.findall(r"gave up.* --since (\d+)", errors)]
+            self.assertEqual(replayed, ["a\n", "b\n", "c\n"], errors)
+
+    def test_a_batch_that_is_given_up_takes_no_later_event_along(self):
+        self.add("a")
+        watch = self.spawn(*ADDED, *self.since, *self.places[1], "--batch", "--retry", "4s", "--exec",
+                           f"""! grep -q '"name":"a"' && {NAME}""")
+        watch.stderr.readline()
+        self.add("b")
+        self.assertEqual(watch.stdout.readline(), "b\n")
+
+    def test_the_timeout_waits_only_for_an_earlier_event(self):
+        self.add("a")
+        self.refused(124, *ADDED, *self.since, *self.places[0], "--timeout", "0", "--exec",
+                     f"! rm {self.down} 2>/dev/null && {NAME} >>{self.log}")
+        self.assertEqual(read(self.log), "a\n")
+        self.add("b")  # its hook causes the later event
+        self.assertIn("at group.added c", self.refused(124, *ADDED, *self.places[0], "--timeout", "3s", "--exec",
+                                                       f'[ "$CLUSPORT_NAME" = b ] && {CLUSPORT} group create c'))
+        self.assertEqual(self.done(*ADDED, *self.places[0], "--count", "1", "--exec", NAME), "c\n")
+
+    def test_a_stop_skips_nothing(self):
+        """The first stop comes during a delay, and the second during the last attempt."""
+        self.add("a")
+        for place in self.places:
+            watch = self.spawn(*ADDED, *self.since, *place, "--exec", self.sender)
+            self.assertIn("retrying", watch.stderr.readline())
+            watch.terminate()
+            self.assertEqual(watch.wait(LIMIT), -signal.SIGTERM)
+            code, _, errors = outcome(*ADDED, *place, "--retry", "1ms", "--exec", "sleep 0.01; kill $PPID; exit 7")
+            self.assertEqual(code, -signal.SIGTERM, errors)
+            self.assertEqual(self.done(*ADDED, *place, "--count", "1", "--exec", NAME), "a\n")
+
+
+class Warnings(Watches):
+    def failing(self):
+        problems = [each for each in self.json("status")["problems"] if each["key"] == "cluster:listener-failing"]
+        self.assertLessEqual({each["severity"] for each in problems}, {"warning"})
+        return set(re.findall(r"the listener '(.*?)' keeps failing", str(problems)))
+
+    def test_a_minute_of_failures_is_a_warning(self):
+        self.add("a", "b")
+
+        def start(*options, hook=self.sender):
+            return self.spawn(*ADDED, *options, "--exec", hook)
+        recovers, exits = start(*self.since, *self.places[0]), start(*self.since, "--once-per-cluster", "exits", hook="exit 75")
+        start(*self.since, *self.places[1], hook="exit 1")
+        start("--initial", "--once-per-cluster", "snapshot", hook='[ "$CLUSPORT_NAME" != b ]')
+        unnamed = start(*self.since, hook="exit 75")
+        logging = [unnamed, recovers]
+        if os.getuid() == 0:  # the capability only lets the user run a build in a private home
+            logging.append(self.spawn_program("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--inh-caps=+dac_override",
+                                              "--ambient-caps=+dac_override", CLUSPORT, *ADDED, *self.since, "--position",
+                                              self.position + "-of-reader", "--exec", "exit 1"))
+        for watch in logging:
+            self.assertIn("retrying", watch.stderr.readline())
+        for watch in logging[1:]:
+            self.assertIn("has kept failing for a minute", next(line for line in watch.stderr if "still ends" not in line))
+        names = {os.path.realpath(self.position), "exits", "jobs", "snapshot"}
+        until(lambda: self.failing() == names)
+        self.service.restart()
+        until(lambda: self.failing() == names)
+
+        os.unlink(self.down)
+        exits.kill()
+        start(*self.places[1], hook="true")
+        until(lambda: self.failing() == {"snapshot"}, "the end of the warnings", 90)
+        self.assertEqual(recovers.stdout.readline(), "a\n")
+
+
+class Turns(Watches):
+    def test_a_stop_ends_the_turn_of_a_remote_watch(self):
+        self.add("a", "b")
+        forwarded = f"{self.service.folder}/forwarded"
+        self.forward(forwarded, self.service)
+        remote = "--socket", forwarded, *ADDED, *self.places[1]
+        working = self.spawn(*remote, *self.since, "--exec", f"{NAME}; kill $PPID")
+        self.assertEqual((working.communicate(timeout=LIMIT)[0], working.returncode), ("a\n", -signal.SIGTERM))
+        self.assertEqual(self.reader()["state"], "free")
+        for number in signal.SIGTERM, signal.SIGINT:
+            idle = self.spawn(*remote, "--initial", "--batch", "--exec", "echo", preexec_fn=lambda: signal.signal(number, signal.SIG_DFL))
+            idle.stdout.readline()
+            until(lambda: self.reader()["wait_ms"] == 15000)
+            idle.send_signal(number)
+            self.assertEqual((idle.communicate(timeout=LIMIT)[1], idle.returncode, self.reader()["state"]), ("", -number, "free"))
+
+    def test_an_ignored_signal_ends_no_turn(self):
+        self.add("a", "b")
+        watch = self.spawn_program("nohup", CLUSPORT, *ADDED, *self.since, *self.places[1], "--count", "2", "--exec",
+                                   f"{NAME}; kill -HUP $PPID", stdin=subprocess.DEVNULL)
+        self.assertEqual((watch.communicate(timeout=LIMIT), watch.returncode), (("a\nb\n", ""), 0))
+
+    def test_a_standby_names_the_holder_once(self):
+        self.add("a")
+        holder = self.spawn(*ADDED, *self.since, *self.places[1], "--exec", NAME)
+        self.assertEqual(holder.stdout.readline(), "a\n")
+        said = f"clusport: watch: standing by: process {holder.pid} on node1 has the turn of --once-per-cluster 'jobs'\n"
+        for options in ("--timeout", "0"), ("--initial", "--timeout", "1500ms"):
+            self.assertEqual(outcome(*ADDED, *self.places[1], *options, "--exec", NAME), (124, "", said))
+        holder.terminate()
+        self.assertEqual(holder.communicate(timeout=LIMIT), ("", ""))
+
+    def test_a_stored_position_overrides_since_with_a_note(self):
+        self.add("a", "b")
+        for place in self.places:
+            watch = *ADDED, *self.since, *place, "--count", "1", "--exec", NAME
+            self.assertEqual(outcome(*watch), (0, "a\n", ""))
+            code, output, errors = outcome(*watch)
+            self.assertEqual((code, output), (0, "b\n"))
+            self.assertRegex(errors, rf"^clusport: watch: --since is ignored, because '{place[1]}' has a stored position; continuing after revision \d+\n$")
+
+
+if __name__ == "__main__":
+    main()
