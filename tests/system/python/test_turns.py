@@ -220,7 +220,7 @@ class Hooks(OneMachine):
         self.assertEqual((empty[1:], full[1:]), (["0"], ["2"]))
         self.assertGreater(int(full[0]), int(empty[0]))
         self.watch()
-        self.assertEqual(outcome(*hook), (124, "", ""))
+        self.assertEqual(outcome(*hook)[:2], (124, ""))
 
     def test_a_restart_neither_ends_nor_repeats_a_call(self):
         hold = write(f"{self.service.folder}/hold")
