@@ -25,7 +25,7 @@ static void finish_unit_stop(struct unit_operation *u)
     const char *trigger = units_find_active_trigger(u->walk.units);
     _cleanup_free_ char *remark = trigger
                                       ? text_format("%s was left active, and can start %s again; "
-                                                    "'clusport check' says whether it has",
+                                                    "'clusport status' says whether it has",
                                                     trigger, u->unit)
                                       : NULL;
 

@@ -311,11 +311,11 @@ static void ask_for_forecast(struct service *s)
 }
 
 /* Adds the conditions of the nodes, which are asked again if their answers are old. */
-static uint32_t serve_stored_forecast(struct request *r)
+static uint32_t serve_stored_forecast(struct request *r, survey_done *done)
 {
     json_auto_t *stored = build_forecast(r, NULL);
     if (stored && survey_cache_is_old(r->service)) {
-        survey_cache_refresh(r, stored, reply_with_forecast);
+        survey_cache_refresh(r, stored, done);
         return REQUEST_PENDING;
     }
     if (survey_cache_add(r->service, stored) < 0)
@@ -333,6 +333,8 @@ static uint32_t serve_forecast(struct request *r, uint32_t max_wait)
 {
     struct service *s = r->service;
     const bool is_mirror = model_cluster(request_model(r))->is_mirror;
+    if (!is_mirror && max_wait == 0 && !s->options->is_replayed)
+        return serve_stored_forecast(r, answer_with_forecast);
     if (s->options->is_replayed || !is_mirror || !pipeline_knows_states(s->pipeline)) {
         json_auto_t *stored = build_forecast(r, NULL);
         if (!stored || is_mirror || max_wait == 0)
@@ -341,7 +343,7 @@ static uint32_t serve_forecast(struct request *r, uint32_t max_wait)
         return REQUEST_PENDING;
     }
     if (max_wait == 0)
-        return serve_stored_forecast(r);
+        return serve_stored_forecast(r, reply_with_forecast);
     struct forecast_wait *w = request_alloc(r, sizeof(*w));
     if (!w || sd_event_add_time_relative(s->loop, &w->timeout, CLOCK_MONOTONIC,
                                          (uint64_t)MIN(max_wait, LONGEST_WAIT_MS) * 1000, 1000,

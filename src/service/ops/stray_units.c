@@ -32,12 +32,12 @@ static bool may_stray_on(const struct resource *r, const struct node *n)
            (r->o.state == RESOURCE_ONLINE && resource_node(r) != n);
 }
 
-bool stray_units_are_possible(const struct model *m)
+bool has_offline_unit(const struct model *m)
 {
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
-        if (resource_is_unit(r) && (r->o.state == RESOURCE_OFFLINE || model_cluster(m)->is_mirror))
+        if (resource_is_unit(r) && r->o.state == RESOURCE_OFFLINE)
             return true;
     }
     return false;

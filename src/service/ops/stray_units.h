@@ -8,8 +8,8 @@
  * to its socket. Neither engine checks a resource where it is stopped, so the service asks the
  * nodes. */
 
-/* Returns whether any resource has a unit that could be stray. */
-bool stray_units_are_possible(const struct model *m);
+/* A single machine has no other strays than those of Offline resources. */
+bool has_offline_unit(const struct model *m);
 /* The second stores what the first has found in the service's cache. */
 void survey_ask_for_strays(struct survey *s);
 void survey_report_strays(struct survey *s);

@@ -4,13 +4,14 @@
 #include "base/clock.h"
 #include "base/json_read.h"
 #include "base/rfc3339.h"
-#include "service/ops/survey.h"
+#include "service/ops/stray_units.h"
 
 /* This file keeps the conditions that the last survey has found, for the readers of the stored
  * forecast. Readers also begin the next survey, so a cluster that nobody reads does no work. */
 
 #define MAX_AGE_MS 20000
-#define PATIENCE_USEC 300000 /* a silent node or a hung disk must not hold up the status */
+#define MAX_AGE_ON_MACHINE_MS 2000 /* it asks only its own systemd */
+#define PATIENCE_USEC 300000       /* a silent node or a hung disk must not hold up the status */
 
 /* The reader that has begun a survey, in its call's arena. */
 struct survey_reader {
@@ -74,20 +75,28 @@ void survey_cache_store(struct survey *s)
         return;
     json_decref(cache->conditions);
     cache->conditions = TAKE_PTR(all);
-    cache->expires_ms = clock_now_ms(CLOCK_MONOTONIC) + MAX_AGE_MS;
 }
 
 int survey_cache_add(const struct service *s, json_t *forecast)
 {
-    if (json_array_size(s->survey_cache.conditions) == 0)
+    json_t *known = json_object_get(forecast, "conditions"), *found = s->survey_cache.conditions;
+    json_auto_t *all = found ? json_copy(found) : json_array();
+    if (!all || stray_units_append_conditions(all, s) < 0)
+        return -1;
+    if (json_array_size(all) == 0)
         return 0;
-    json_t *known = json_object_get(forecast, "conditions");
-    return known ? json_array_extend(known, s->survey_cache.conditions)
-                 : json_object_set(forecast, "conditions", s->survey_cache.conditions);
+    return known ? json_array_extend(known, all) : json_object_set(forecast, "conditions", all);
+}
+
+static bool is_on_pacemaker(const struct service *s)
+{
+    return model_cluster(pipeline_model(s->pipeline))->is_mirror;
 }
 
 bool survey_cache_is_old(const struct service *s)
 {
+    if (!is_on_pacemaker(s) && !has_offline_unit(pipeline_model(s->pipeline)))
+        return false;
     return clock_now_ms(CLOCK_MONOTONIC) >= s->survey_cache.expires_ms;
 }
 
@@ -109,7 +118,9 @@ static int on_reader_timeout(sd_event_source *, uint64_t, void *data)
 
 static void on_cache_surveyed(struct survey *s)
 {
-    survey_report_all(s);
+    survey_report_strays(s);
+    if (s->conditions)
+        survey_report_all(s);
     answer_survey_reader(s);
 }
 
@@ -124,10 +135,16 @@ void survey_cache_refresh(struct request *r, json_t *forecast, survey_done *done
     }
     *reader = (struct survey_reader){.request = r, .done = done};
     s->request = NULL; /* it goes on without its reader */
-    s->service->survey_cache.expires_ms = clock_now_ms(CLOCK_MONOTONIC) + MAX_AGE_MS;
+    const bool asks_all = is_on_pacemaker(s->service);
+    s->service->survey_cache.expires_ms =
+        clock_now_ms(CLOCK_MONOTONIC) + (asks_all ? MAX_AGE_MS : MAX_AGE_ON_MACHINE_MS);
     survey_note_result(s, sd_event_add_time_relative(s->service->loop, &reader->timeout,
                                                      CLOCK_MONOTONIC, PATIENCE_USEC, 1000,
                                                      on_reader_timeout, s));
-    survey_ask_all(s, forecast);
+    if (asks_all)
+        survey_ask_all(s, forecast);
+    else
+        s->forecast = json_incref(forecast);
+    survey_ask_for_strays(s);
     survey_unref(s);
 }
