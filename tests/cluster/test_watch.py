@@ -154,6 +154,27 @@ class Watch(Nodes):
                              {"operation": "monitor", "outcome": "failed", "node": node, "result": 1, "exit_code": 1})
         self.inside(node, "ip", "link", "set", "far", "down")
         self.first("node1", "resource/vip", "the network interface near has no carrier")
+        until(lambda: self.show("vip")["owner"] != node and self.show("vip")["state"] == "Online", lambda: self.show("vip"))
+
+        # The switch restarts. Each node is then barred for RestartPeriod.
+        for each in NODES:
+            self.inside(each, "ip", "link", "set", "far", "down")
+        until(lambda: len(re.findall(r'name="fail-count-vip#start_0" value="INFINITY"',
+                                     self.inside("node1", "cibadmin", "--query", "--scope", "status"))) == len(NODES))
+        status = json.loads(self.attempt("node1", "status", "--format", "json").stdout)
+        self.assertEqual([each["severity"] for each in status["problems"] if each["name"] == "polled"], ["critical"])
+        for each in NODES:
+            self.inside(each, "ip", "link", "set", "far", "up")
+        until(lambda: self.show("vip")["state"] == "Online" and self.failures("vip") == 0, lambda: self.show("vip"))
+
+    def test_unit_that_runs_without_the_cluster(self):
+        self.create(primitive("stray", "systemd:job", meta={"target-role": "Stopped"}), "primitive")
+        self.settle()
+        self.inside("node2", *SYSTEMCTL, "start", "job")
+        until(lambda: "stray is Offline, but job.service runs without the cluster" in self.clusport("node1", "status"))
+        self.clusport("node1", "resource", "offline", "stray", "--wait")
+        self.assertEqual(self.inside("node2", *SYSTEMCTL, "show", "--value", "--property=ActiveState", "job").strip(), "inactive")
+        self.assertNotIn("without the cluster", self.clusport("node1", "status"))
 
     def test_note_goes_when_it_is_back(self):
         self.create('<group id="site">' + primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +

@@ -308,8 +308,10 @@ class Address(AgentTest):
         self.expect(self.address, "monitor", OK)
         shell("ip link set far down")
         until(lambda: "NO-CARRIER" in shell("ip link show near"))
-        self.expect(self.address, "monitor", DEGRADED, "near has no carrier")
+        self.address.variables["OCF_RESKEY_CRM_meta_interval"] = "10000"
+        self.expect(self.address, "monitor", NOT_RUNNING, "near has no carrier")
         self.expect_removal()
+        self.expect(self.address, "start", GENERIC, "near has no carrier")
 
     def test_address_stays(self) -> None:
         write_script("/run/ip", f'case $* in *delete*) ;; *) {shutil.which("ip")} "$@" ;; esac')
