@@ -11,7 +11,9 @@
 #include "agent/ocf_program.h"
 #include "base/buffer.h"
 #include "base/macro.h"
+#include "base/text.h"
 #include "catalog/stock_agents.h"
+#include "model/disk.h"
 
 #define MAX_PROGRAM_SIZE ((size_t)1 << 20)
 #define STOCK_LIBRARIES "/usr/lib/ocf/lib/heartbeat/*"
@@ -134,6 +136,8 @@ bool stock_source_ignores(const struct stock_source *s, const json_t *definition
     const char *agent = json_string_value(json_object_get(definition, "agent"));
     if (!agent || is_defined_by_pacemaker(name))
         return false;
+    if (text_equal(name, IGNORE_DISK_PATHS)) /* the cluster reads it, and no agent */
+        return true;
     if (strncmp(agent, "systemd:", strlen("systemd:")) == 0)
         return strcmp(name, "unit") != 0;
     return !stock_source_may_read(s, name);

@@ -62,6 +62,12 @@ bool is_cluster_file_system(const char *fstype, const char *options)
            !has_comma_item(options, "lockproto=lock_nolock");
 }
 
+bool is_switch_on(const char *value)
+{
+    return text_equal(value, "true") || text_equal(value, "yes") || text_equal(value, "on") ||
+           text_equal(value, "1");
+}
+
 bool resource_is_physical_disk(const struct resource *r)
 {
     return strcmp(r->resource_type->agent, "ocf:clusport:physical-disk") == 0;
@@ -133,6 +139,54 @@ void emit_shown_types(struct model *m, const struct object *o)
     } else if (selects_physical_disk(&m->cluster->o)) {
         emit_shown_type(m, o, selects_physical_disk(o));
     }
+}
+
+/* ---- directories ---- */
+
+const char *path_within(const char *path, const char *directory)
+{
+    size_t length = strlen(directory);
+    while (length > 0 && directory[length - 1] == '/')
+        length--;
+    if (strncmp(path, directory, length) != 0 || (path[length] != '/' && path[length] != '\0'))
+        return NULL;
+    path += length;
+    path += strspn(path, "/");
+    return *path ? path : ".";
+}
+
+/* Returns NULL for a resource that is no disk. */
+static const char *configured_mount_point(const struct resource *r)
+{
+    if (resource_class(r) != RESOURCE_CLASS_STORAGE)
+        return NULL;
+    const struct property *p = property_find(&r->o.private_, "Directory");
+    if (!p || p->format != PROPERTY_SZ || p->size == 0)
+        return NULL;
+    return p->data;
+}
+
+/* Compares the names in two paths. It follows no links, because the model does no I/O. */
+static bool is_mount_point_inside(const char *inner, const char *outer)
+{
+    for (;;) {
+        inner += strspn(inner, "/");
+        outer += strspn(outer, "/");
+        const size_t length = strcspn(outer, "/");
+        if (length == 0)
+            return *inner != '\0';
+        if (strcspn(inner, "/") != length || strncmp(inner, outer, length) != 0)
+            return false;
+        inner += length;
+        outer += length;
+    }
+}
+
+bool disk_is_nested_in(const struct resource *inner, const struct resource *outer)
+{
+    const char *outside = configured_mount_point(outer);
+    const char *inside = outside ? configured_mount_point(inner) : NULL;
+    return inside && is_mount_point_inside(inside, outside);
 }
 
 /* ---- one disk, one owner ---- */

@@ -11,6 +11,8 @@
  * Only the configuration counts, so all nodes agree, also those that lack the device. */
 
 #define SHOW_PHYSICAL_DISKS "ShowPhysicalDisks" /* a private property of the cluster */
+/* A private property of any resource: it may start while the disks of its paths are not online. */
+#define IGNORE_DISK_PATHS "IgnoreDiskPaths"
 #define RESOURCE_CLASS_STORAGE 1u
 /* The detail of COMMAND_CREATE_RESOURCE if the parameters of a block device follow in the same
  * transaction. */
@@ -22,6 +24,7 @@ bool mounts_block_device(const char *device, const char *fstype, const char *opt
 bool may_mount_block_device(const char *device, const char *fstype, const char *options);
 bool mounts_writable(const char *options);
 bool is_cluster_file_system(const char *fstype, const char *options);
+bool is_switch_on(const char *value); /* true for "true", "yes", "on" and "1" */
 /* Returns whether the resource's agent mounts something. */
 bool resource_is_mount(const struct resource *r);
 bool resource_is_physical_disk(const struct resource *r); /* by its agent, not its shown type */
@@ -37,6 +40,14 @@ bool selects_physical_disk(const struct object *o);
 /* Emits the changes of the property "Type" after selects_physical_disk() has changed for the
  * object. */
 void emit_shown_types(struct model *m, const struct object *o);
+
+/* ---- directories ---- */
+
+/* Returns the part of a path below the directory, "." for the directory itself, or NULL for a path
+ * outside it. */
+const char *path_within(const char *path, const char *directory);
+/* Returns whether both are disks, and the directory of the inner one is below the other's. */
+bool disk_is_nested_in(const struct resource *inner, const struct resource *outer);
 
 /* ---- one disk, one owner ----
  *

@@ -9,6 +9,7 @@
 #include "base/json_text.h"
 #include "base/text.h"
 #include "model/creation.h"
+#include "model/disk.h"
 #include "model/property_effects.h"
 #include "model/reconfiguration.h"
 #include "service/container_warning.h"
@@ -26,9 +27,9 @@ static bool is_yes_or_no(const char *text)
 static bool is_cluster_switch(const char *name)
 {
     static const char *const names[] = {
-        "ShowPhysicalDisks",      "PublishOutput",         "SingleNode",
-        "Pacemaker.is-managed",   "Pacemaker.maintenance", "Pacemaker.critical",
-        "Pacemaker.allow-migrate"};
+        "ShowPhysicalDisks",       "PublishOutput",         "SingleNode",
+        "Pacemaker.is-managed",    "Pacemaker.maintenance", "Pacemaker.critical",
+        "Pacemaker.allow-migrate", IGNORE_DISK_PATHS};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (text_equal(name, names[i]))
             return true;

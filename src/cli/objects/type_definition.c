@@ -37,6 +37,8 @@ json_t *read_type_definition(struct cli *cli, const char *type)
 
 /* ---- checking properties ---- */
 
+#define OF_EVERY_TYPE "IgnoreDiskPaths=" /* the service reads this property of any resource */
+
 const json_t *find_type_property(const json_t *definition, const char *item)
 {
     const size_t length = strcspn(item, "=");
@@ -160,7 +162,8 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
         size_t length = strcspn(pairs[i], "=");
         if (!pairs[i][length])
             complaint = formatted_text("a property must be NAME=VALUE, not '%s'", pairs[i]);
-        if (complaint || find_type_property(definition, pairs[i]))
+        if (complaint || find_type_property(definition, pairs[i]) ||
+            strncasecmp(pairs[i], OF_EVERY_TYPE, strlen(OF_EVERY_TYPE)) == 0)
             continue;
         char *name = or_exit(strndup(pairs[i], length));
         complaint = refuse_property(cli, type, properties, name);

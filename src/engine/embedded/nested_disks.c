@@ -1,37 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine/embedded/nested_disks.h"
 
-#include <string.h>
-
 #include "base/macro.h"
 #include "model/disk.h"
-
-/* Returns NULL for a resource that is no disk. */
-static const char *configured_mount_point(const struct resource *r)
-{
-    if (resource_class(r) != RESOURCE_CLASS_STORAGE)
-        return NULL;
-    const struct property *p = property_find(&r->o.private_, "Directory");
-    if (!p || p->format != PROPERTY_SZ || p->size == 0)
-        return NULL;
-    return p->data;
-}
-
-/* Compares the names in two paths. It follows no links, because the manager does no I/O. */
-static bool is_mount_point_inside(const char *inner, const char *outer)
-{
-    for (;;) {
-        inner += strspn(inner, "/");
-        outer += strspn(outer, "/");
-        const size_t length = strcspn(outer, "/");
-        if (length == 0)
-            return *inner != '\0';
-        if (strcspn(inner, "/") != length || strncmp(inner, outer, length) != 0)
-            return false;
-        inner += length;
-        outer += length;
-    }
-}
 
 static bool is_starting_or_stopping(const struct managed_resource *m)
 {
@@ -44,14 +15,11 @@ static bool is_starting_or_stopping(const struct managed_resource *m)
 static void append_changing_outer_disks(struct failover *f, const struct resource *r,
                                         struct pointer_list *list)
 {
-    const char *inner = configured_mount_point(r);
-
-    for (size_t i = 0; inner && i < r->group->resources.count; i++) {
+    if (resource_class(r) != RESOURCE_CLASS_STORAGE)
+        return;
+    for (size_t i = 0; i < r->group->resources.count; i++) {
         struct resource *each = r->group->resources.items[i];
-        const char *outer = configured_mount_point(each);
-        if (!outer || !is_mount_point_inside(inner, outer))
-            continue;
-        if (is_starting_or_stopping(managed_of(f, each)))
+        if (disk_is_nested_in(r, each) && is_starting_or_stopping(managed_of(f, each)))
             failover_fail_on_error(f, list_append_once(list, each));
     }
 }

@@ -7,6 +7,9 @@
 #include "base/text.h"
 #include "engine/embedded/manager.h"
 #include "engine/embedded/nested_disks.h"
+#include "model/disk.h"
+#include "model/disk_wait.h"
+#include "model/starts.h"
 
 /* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running
  * group stays when an earlier one stops. A group does not wait for one that is not wanted online.
@@ -14,8 +17,12 @@
  * When the machine has booted, groups also start in the order of their Priority. Those of a lower
  * one wait until no resource of a higher one is starting.
  *
+ * A resource waits for the disks that hold its paths: src/model/disk_wait.h. It holds no priority
+ * meanwhile, because the disk may have a lower one.
+ *
  * A command may change anything, so all waiting resources are checked after it. After an agent's
- * answer only those are checked that wait for its group or that group's set. */
+ * answer only those are checked that wait for its group or that group's set, unless a disk has
+ * become online. */
 
 /* Says how long a group has to wait, and for which group or set. */
 struct start_delay {
@@ -180,16 +187,91 @@ static uint32_t highest_priority(struct failover *f)
     return highest;
 }
 
+/* ---- the disks of a resource's paths ---- */
+
+static void find_awaited_disks(struct failover *f, const struct managed_resource *m,
+                               struct disk_wait *ret)
+{
+    if (m->may_start_beneath_disk || !resource_may_await_disk(m->r))
+        return;
+    if (!f->mount_directories)
+        f->mount_directories = model_list_mount_directories(f->model);
+    if (!f->mount_directories || disk_wait_find(f->model, f->mount_directories, m->r, ret) < 0)
+        model_fail(f->model);
+}
+
+void order_forget_disks(struct failover *f)
+{
+    json_decref(TAKE_PTR(f->mount_directories));
+}
+
+void order_follow_disk(struct failover *f, const struct managed_resource *m)
+{
+    if (!resource_is_mount(m->r))
+        return;
+    order_forget_disks(f);
+    f->has_released = true;
+}
+
+void order_apply_override(struct failover *f, const struct model_command *in)
+{
+    _cleanup_(starts_fini) struct starts starts = {};
+    if ((in->kind != COMMAND_ONLINE_GROUP && in->kind != COMMAND_ONLINE_RESOURCE) ||
+        in->number != ONLINE_BENEATH_DISKS)
+        return;
+    failover_fail_on_error(f, command_list_starts(f->model, in, &starts));
+    for (size_t i = 0; i < starts.resources.count; i++) {
+        _cleanup_(disk_wait_fini) struct disk_wait w = {};
+        struct managed_resource *m = managed_of(f, starts.resources.items[i]);
+        if (m->waits_to_start)
+            find_awaited_disks(f, m, &w);
+        /* The client may have meant another loss, such as that by a holder of this disk. */
+        if (w.disks.count > 0 && !disk_wait_ends_soon(&w))
+            m->may_start_beneath_disk = true;
+    }
+}
+
+bool order_holds_group_for_disk(const struct failover *f, const struct group *g)
+{
+    bool has_waiter = false;
+    for (size_t i = 0; i < g->resources.count; i++) {
+        const struct managed_resource *m = managed_of(f, g->resources.items[i]);
+        if (managed_is_running(m) && managed_state(m) != RESOURCE_ONLINE &&
+            managed_state(m) != RESOURCE_FAILED)
+            return false;
+        has_waiter |= m->waits_to_start && m->awaits_disk;
+    }
+    return has_waiter;
+}
+
 /* ---- for the manager ---- */
+
+static char *describe_held_start(const struct managed_resource *m, const struct start_delay *d,
+                                 const struct disk_wait *w)
+{
+    if (m->awaits_priority)
+        return strdup("it starts after groups of a higher Priority");
+    if (m->awaits_disk)
+        return text_format("it starts after the disk '%s', which holds its %s", d->name,
+                           w->property);
+    return text_format("it starts after '%s'", d->name);
+}
 
 bool order_lets_start(struct failover *f, struct managed_resource *m)
 {
+    _cleanup_(disk_wait_fini) struct disk_wait w = {};
     struct start_delay d = {0};
     if (model_has_start_order(f->model) && !group_has_begun(f, m->r->group))
         d = delay_of_group(f, m->r->group);
     const struct resource *outer = d.delay_ms == 0 ? nested_disks_find_awaited(f, m->r) : NULL;
     if (outer)
         d = (struct start_delay){.delay_ms = NEVER, .name = outer->o.name, .awaited = outer->group};
+    if (d.delay_ms == 0)
+        find_awaited_disks(f, m, &w);
+    m->awaits_disk = w.disks.count > 0;
+    if (m->awaits_disk)
+        d = (struct start_delay){.delay_ms = NEVER,
+                                 .name = ((const struct object *)w.disks.items[0])->name};
     managed_set_timer(f, m, &m->order, d.begun_ms, d.delay_ms == 0 ? NEVER : d.delay_ms);
     m->awaits_priority = d.delay_ms == 0 && priority_of(m) < f->first_priority &&
                          m->reason != REASON_REQUEST && !group_has_begun(f, m->r->group);
@@ -201,9 +283,7 @@ bool order_lets_start(struct failover *f, struct managed_resource *m)
     f->has_held_back = true;
     if (m->awaits_priority && f->first_priority == NEVER)
         return false; /* order_follow() asks again, when it knows whether any group comes first */
-    _cleanup_free_ char *detail = m->awaits_priority
-                                      ? strdup("it starts after groups of a higher Priority")
-                                      : text_format("it starts after '%s'", d.name);
+    _cleanup_free_ char *detail = describe_held_start(m, &d, &w);
     if (!detail)
         model_fail(f->model);
     model_record_state(f->model, m->r, RESOURCE_ONLINE_PENDING, detail, m->reason);
@@ -233,6 +313,7 @@ void order_follow(struct failover *f)
     /* A command may have deleted these. */
     f->priority_holder = NULL;
     f->set_holder = NULL;
+    order_forget_disks(f);
     if (f->has_held_back)
         order_start_all_ready(f);
     lower_first_priority(f);

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "base/json_write.h"
 #include "engine/embedded/manager.h"
+#include "model/disk_wait.h"
 #include "model/reconfiguration.h"
 
 /* Says what the failover manager would do for a request, if each operation succeeds. It changes
@@ -12,6 +13,7 @@
 struct preview {
     const struct failover *f;
     struct pointer_list starts, stops, restarts;
+    struct pointer_list stranded; /* the restarts that would end in a wait for a disk */
     const struct resource *named; /* the resource that is to stop; NULL if a whole group is */
     bool is_restart_unasked;
     int error;
@@ -22,6 +24,7 @@ static void preview_fini(struct preview *p)
     list_fini(&p->starts);
     list_fini(&p->stops);
     list_fini(&p->restarts);
+    list_fini(&p->stranded);
 }
 
 static void preview_check(struct preview *p, int r)
@@ -206,6 +209,27 @@ static uint32_t preview_command(struct preview *p, const struct model_command *i
     }
 }
 
+/* A resource does not come back from its restart while the disk of one of its paths stays down. */
+static void preview_disk_waits(struct preview *p)
+{
+    json_auto_t *directories = NULL;
+    for (size_t i = 0; i < p->restarts.count && !p->error; i++) {
+        _cleanup_(disk_wait_fini) struct disk_wait w = {};
+        const struct resource *r = p->restarts.items[i];
+        if (!resource_may_await_disk(r))
+            continue;
+        if (!directories)
+            directories = model_list_mount_directories(p->f->model);
+        preview_check(p, directories ? disk_wait_find(p->f->model, directories, r, &w) : -ENOMEM);
+        bool is_stranded = w.disks.count > 0;
+        for (size_t k = 0; k < w.disks.count; k++)
+            is_stranded = is_stranded && !will_run(p, w.disks.items[k]);
+        if (is_stranded)
+            preview_check(p, list_append_once(&p->stranded, (void *)r));
+    }
+    preview_check(p, failover_add_stopping(p->f, &p->stranded));
+}
+
 static void put_action_node(struct buffer *out, const char *name, const struct node *n)
 {
     json_key(out, name);
@@ -218,7 +242,8 @@ static void put_action_node(struct buffer *out, const char *name, const struct n
 static void put_preview_action(const struct preview *p, const struct pointer_list *list,
                                const struct resource *r, struct buffer *out)
 {
-    const bool starts = list == &p->starts, stops = list == &p->stops;
+    const bool is_stranded = list == &p->restarts && list_contains(&p->stranded, r);
+    const bool starts = list == &p->starts, stops = list == &p->stops || is_stranded;
     if (!starts && r->o.state != RESOURCE_ONLINE && r->o.state != RESOURCE_ONLINE_PENDING)
         return;
     json_begin(out, '{');
@@ -231,7 +256,8 @@ static void put_preview_action(const struct preview *p, const struct pointer_lis
     put_action_node(out, "from", starts ? NULL : resource_node(r));
     put_action_node(out, "to", stops ? NULL : resource_node(r));
     json_key(out, "unasked");
-    json_put_flag(out, stops ? p->named && r != p->named : !starts && p->is_restart_unasked);
+    json_put_flag(out, is_stranded ||
+                           (stops ? p->named && r != p->named : !starts && p->is_restart_unasked));
     json_end(out, '}');
 }
 
@@ -246,6 +272,7 @@ uint32_t failover_preview(const struct failover *f, const struct model_command *
             return code;
         }
     }
+    preview_disk_waits(&p);
     json_begin(out, '{');
     json_key(out, "actions");
     json_begin(out, '[');

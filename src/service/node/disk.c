@@ -18,6 +18,7 @@
 
 #include "base/macro.h"
 #include "base/text.h"
+#include "model/disk.h"
 #include "service/node/disk_internal.h"
 #include "service/node/mount_table.h"
 
@@ -671,18 +672,6 @@ uint32_t disk_is_free(const struct node_question *q, struct buffer *)
 }
 
 /* ---- paths ---- */
-
-const char *path_within(const char *path, const char *directory)
-{
-    size_t length = strlen(directory);
-    while (length > 0 && directory[length - 1] == '/')
-        length--;
-    if (strncmp(path, directory, length) != 0 || (path[length] != '/' && path[length] != '\0'))
-        return NULL;
-    path += length;
-    path += strspn(path, "/");
-    return *path ? path : ".";
-}
 
 /* Reads the question's input, which must be an absolute path. */
 static uint32_t read_asked_path(const struct node_question *q, char **ret)

@@ -48,8 +48,4 @@ uint32_t path_is_directory(const struct node_question *q, struct buffer *answer)
  * read-only after an error, -EIO if it has shut it down, and otherwise 0. */
 int disk_find_fault(const char *path);
 
-/* Returns the part of a path below the directory, "." for the directory itself, or NULL for a path
- * outside it. */
-const char *path_within(const char *path, const char *directory);
-
 #endif

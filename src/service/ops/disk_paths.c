@@ -8,106 +8,20 @@
 #include "base/json_text.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "model/colocation.h"
 #include "model/disk.h"
+#include "model/disk_wait.h"
 #include "model/starts.h"
-#include "service/node/disk.h"
-#include "service/ops/disk_claims.h"
-
-/* Returns the type's definition, or NULL if out of memory. `parsed` keeps it for other disks. */
-static const json_t *parse_type_once(const struct resource_type *type, json_t *parsed)
-{
-    json_t *definition = json_object_get(parsed, type->o.id);
-    if (!definition &&
-        (json_text_parse(type->definition, strlen(type->definition), NULL, &definition) < 0 ||
-         json_object_set_new(parsed, type->o.id, definition) < 0))
-        return NULL;
-    return definition;
-}
-
-/* Adds the directory of a mount to an object, by the resource's id. */
-static int add_mount_directory(const struct model *m, const struct resource *r, json_t *parsed,
-                               json_t *directories)
-{
-    if (!resource_is_mount(r))
-        return 0;
-    _cleanup_(property_table_fini) struct property_table properties = {};
-    _cleanup_(parameters_fini) struct parameters parameters = {};
-    const json_t *definition = parse_type_once(r->resource_type, parsed);
-    if (!definition ||
-        disk_read_properties(m, r, r->may_run ? &r->started_with : NULL, &properties) < 0 ||
-        definition_add_parameters(definition, &properties, &parameters) < 0)
-        return -ENOMEM;
-    const char *directory = parameters_find(&parameters, "directory");
-    if (!directory || !directory[strspn(directory, "/")])
-        return 0;
-    return json_object_set_new(directories, r->o.id, json_string(directory)) < 0 ? -ENOMEM : 0;
-}
-
-static int list_mount_directories(const struct model *m, json_t *directories)
-{
-    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
-    json_auto_t *parsed = json_object();
-    int r = 0;
-    for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
-        r = add_mount_directory(m, e->value, parsed, directories);
-    return r;
-}
-
-static bool is_property_on_disk(const struct resource *user, const struct property *p,
-                                const char *directory)
-{
-    if ((p->format != PROPERTY_SZ && p->format != PROPERTY_EXPAND_SZ) || p->size == 0)
-        return false;
-    const char *rest = path_within(p->data, directory);
-    if (!rest || model_is_secret(&user->o, p->name))
-        return false;
-    /* Two mounts with one directory are alternatives, and neither is on the other. */
-    const bool is_mount_point = resource_is_mount(user) && text_equal(p->name, "Directory");
-    return !is_mount_point || strcmp(rest, ".") != 0;
-}
 
 /* ---- notes ---- */
 
 struct path_notes {
     const struct model *model;
-    json_t *directories, *notes;
+    json_t *directories;
+    json_t *notes, *warnings; /* NULL for entries that are not wanted; both may be one array */
     bool with_remedies;
     const struct resource *subject; /* only its notes as a user or as a disk count; may be NULL */
 };
-
-static bool have_common_owner(const struct model *m, const struct resource *a,
-                              const struct resource *b)
-{
-    const struct map *nodes = model_objects(m, OBJECT_NODE);
-    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e))
-        if (resource_may_run_on(a, e->value) && resource_may_run_on(b, e->value))
-            return true;
-    return false;
-}
-
-/* Returns the innermost disk with the property's path, or NULL. The user's group wins a tie. */
-static const struct resource *find_disk_of_property(const struct path_notes *n,
-                                                    const struct resource *user,
-                                                    const struct property *p)
-{
-    const struct resource *found = NULL;
-    const char *id, *innermost = "/";
-    const json_t *value;
-    json_object_foreach (n->directories, id, value) {
-        const char *directory = json_string_value(value);
-        if (!is_property_on_disk(user, p, directory))
-            continue;
-        const struct resource *disk = model_resource(n->model, id);
-        if (disk == user || !have_common_owner(n->model, user, disk))
-            continue;
-        const bool is_deeper = !path_within(innermost, directory);
-        if (is_deeper || (disk->group == user->group && path_within(directory, innermost))) {
-            found = disk;
-            innermost = directory;
-        }
-    }
-    return found;
-}
 
 static bool has_clusport_agent(const struct resource *r)
 {
@@ -139,27 +53,66 @@ static bool can_add_dependency(const struct resource *user, const struct resourc
            (!kind || text_equal(kind->data, "primitive"));
 }
 
+/* A resource that runs or starts cannot get a provider that is not online. */
 static char *format_dependency_remedy(const struct resource *user, const struct resource *disk)
 {
+    _cleanup_(buffer_fini) struct buffer text = {};
     const char *name = shell_escaped(name_for_remedy(&user->o));
-    const char *provider = shell_escaped(name_for_remedy(&disk->o));
-    if (user->group == disk->group)
-        return text_format("clusport resource depend %s %s", name, provider);
-    return text_format("clusport resource move %s --group %s && clusport resource depend %s %s",
-                       name, shell_escaped(name_for_remedy(&disk->group->o)), name, provider);
+    const bool must_stop =
+        disk->o.state != RESOURCE_ONLINE && user->want_online &&
+        (user->o.state == RESOURCE_ONLINE || user->o.state == RESOURCE_ONLINE_PENDING);
+    if (must_stop)
+        buffer_printf(&text, "clusport resource offline %s --wait && ", name);
+    if (user->group != disk->group)
+        buffer_printf(&text, "clusport resource move %s --group %s && ", name,
+                      shell_escaped(name_for_remedy(&disk->group->o)));
+    buffer_printf(&text, "clusport resource depend %s %s", name,
+                  shell_escaped(name_for_remedy(&disk->o)));
+    if (must_stop)
+        buffer_printf(&text, " && clusport resource online %s", name);
+    buffer_append(&text, "", 1);
+    return buffer_failed(&text) ? NULL : (char *)buffer_take(&text, &(size_t){0});
+}
+
+static bool has_disk_at_directory(const struct path_notes *n, const struct pointer_list *resources,
+                                  const struct resource *disk)
+{
+    for (size_t i = 0; i < resources->count; i++)
+        if (disks_share_directory(n->directories, disk, resources->items[i]))
+            return true;
+    return false;
+}
+
+/* Returns 1 if the administrator has tied two groups by their order or a colocation, and so keeps
+ * them apart on purpose. Otherwise it returns 0 or -ENOMEM. */
+static int are_groups_tied(const struct model *m, const struct group *a, const struct group *b)
+{
+    _cleanup_(start_order_fini) struct start_order before_a = {}, before_b = {};
+    if (a == b)
+        return 0;
+    if (colocation_find_root(m, a) == colocation_find_root(m, b))
+        return 1;
+    if (start_order_closure(m, a, &before_a) < 0 || start_order_closure(m, b, &before_b) < 0)
+        return -ENOMEM;
+    return list_contains(&before_a.groups, b) || list_contains(&before_b.groups, a);
 }
 
 static int note_missing_dependency(const struct path_notes *n, const struct resource *user,
                                    const struct property *p, const struct resource *disk)
 {
     _cleanup_(list_fini) struct pointer_list before_user = {0}, before_disk = {0};
-    if (dependency_closure(user, PROVIDERS, &before_user) < 0 ||
-        dependency_closure(disk, PROVIDERS, &before_disk) < 0)
+    if (dependency_closure(user, PROVIDERS, &before_user) < 0)
         return -ENOMEM;
-    if (list_contains(&before_user, disk))
+    if (has_disk_at_directory(n, &before_user, disk))
         return 0;
-    const bool has_remedy =
-        n->with_remedies && !list_contains(&before_disk, user) && can_add_dependency(user, disk);
+    const int is_tied = are_groups_tied(n->model, user->group, disk->group);
+    if (is_tied < 0 || dependency_closure(disk, PROVIDERS, &before_disk) < 0)
+        return -ENOMEM;
+    const bool can_depend = !list_contains(&before_disk, user) && can_add_dependency(user, disk);
+    const bool is_warning = can_depend && !is_tied && !resource_ignores_disk_paths(user);
+    json_t *list = is_warning ? n->warnings : n->notes;
+    if (!list)
+        return 0;
     _cleanup_free_ char *remedy = format_dependency_remedy(user, disk);
     _cleanup_free_ char *text =
         text_format("%s has its %s on the disk %s, but does not depend on it", user->o.name,
@@ -167,9 +120,10 @@ static int note_missing_dependency(const struct path_notes *n, const struct reso
     if (!remedy || !text)
         return -ENOMEM;
     json_t *note =
-        json_pack("{s:s, s:n, s:s, s:n, s:s?, s:s}", "kind", "disk-dependency", "node", "text",
-                  text, "time", "remedy", has_remedy ? remedy : NULL, "group", user->group->o.name);
-    return json_array_append_new(n->notes, note) < 0 ? -ENOMEM : 0;
+        json_pack("{s:s, s:s++, s:n, s:s, s:n, s:s?, s:s}", "kind", "disk-dependency", "subject",
+                  user->o.name, ":", disk->o.name, "node", "text", text, "time", "remedy",
+                  can_depend && n->with_remedies ? remedy : NULL, "group", user->group->o.name);
+    return json_array_append_new(list, note) < 0 ? -ENOMEM : 0;
 }
 
 static int note_resource_paths(const struct path_notes *n, const struct resource *user)
@@ -177,7 +131,7 @@ static int note_resource_paths(const struct path_notes *n, const struct resource
     _cleanup_(list_fini) struct pointer_list seen = {0};
     for (size_t i = 0; i < user->o.private_.count; i++) {
         const struct property *p = &user->o.private_.items[i];
-        const struct resource *disk = find_disk_of_property(n, user, p);
+        const struct resource *disk = property_find_disk(n->model, n->directories, user, p);
         if (!disk || list_contains(&seen, disk) || !needs_disk_dependency(n->model, user, disk))
             continue;
         if (n->subject && n->subject != user && n->subject != disk)
@@ -188,33 +142,34 @@ static int note_resource_paths(const struct path_notes *n, const struct resource
     return 0;
 }
 
-int disk_paths_add_notes(const struct model *m, bool with_remedies, json_t *forecast)
+static int note_paths_of_all(struct path_notes n)
 {
-    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
-    json_auto_t *directories = json_object(), *notes = json_array();
-    const struct path_notes n = {
-        .model = m, .directories = directories, .notes = notes, .with_remedies = with_remedies};
-    int r = json_object_set(forecast, "notes", notes) < 0 ? -ENOMEM : 0;
-    if (r == 0)
-        r = list_mount_directories(m, directories);
+    const struct map *resources = model_objects(n.model, OBJECT_RESOURCE);
+    json_auto_t *directories = n.directories = model_list_mount_directories(n.model);
+    int r = directories ? 0 : -ENOMEM;
+    if (json_object_size(directories) == 0)
+        return r;
     for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
         r = note_resource_paths(&n, e->value);
     return r;
 }
 
-/* ---- requests ---- */
-
-/* Spares most requests the search for the disks. */
-static bool has_absolute_path(const struct resource *r)
+int disk_paths_add_notes(const struct model *m, bool is_live, json_t *forecast)
 {
-    for (size_t i = 0; i < r->o.private_.count; i++) {
-        const struct property *p = &r->o.private_.items[i];
-        if ((p->format == PROPERTY_SZ || p->format == PROPERTY_EXPAND_SZ) && p->size > 0 &&
-            *(const char *)p->data == '/')
-            return true;
-    }
-    return false;
+    json_auto_t *notes = json_array();
+    if (json_object_set(forecast, "notes", notes) < 0)
+        return -ENOMEM;
+    return note_paths_of_all((struct path_notes){
+        .model = m, .notes = notes, .warnings = is_live ? NULL : notes, .with_remedies = is_live});
 }
+
+int disk_paths_add_warnings(const struct model *m, bool with_remedies, json_t *warnings)
+{
+    return note_paths_of_all(
+        (struct path_notes){.model = m, .warnings = warnings, .with_remedies = with_remedies});
+}
+
+/* ---- requests ---- */
 
 static int note_paths_of_subject(const struct path_notes *n)
 {
@@ -227,24 +182,24 @@ static int note_paths_of_subject(const struct path_notes *n)
         const struct resource *user = e->value;
         bool is_concerned = user == n->subject;
         for (size_t i = 0; i < user->o.private_.count && *directory && !is_concerned; i++)
-            is_concerned = is_property_on_disk(user, &user->o.private_.items[i], directory);
+            is_concerned = property_is_on_disk(user, &user->o.private_.items[i], directory);
         if (is_concerned)
             r = note_resource_paths(n, user);
     }
     return r;
 }
 
-static int note_paths_of_edited(struct path_notes *n, const struct rpc_texts *ids)
+static int note_paths_of_edited(struct path_notes n, const struct rpc_texts *ids)
 {
-    bool knows_directories = false;
+    json_auto_t *directories = NULL;
     for (uint32_t i = 0; i < ids->count; i++) {
-        n->subject = model_resource(n->model, ids->items[i]);
-        if (!n->subject || !has_absolute_path(n->subject))
+        n.subject = model_resource(n.model, ids->items[i]);
+        if (!n.subject || !resource_has_absolute_path(n.subject) ||
+            resource_ignores_disk_paths(n.subject))
             continue;
-        if (!knows_directories && list_mount_directories(n->model, n->directories) < 0)
-            return -ENOMEM;
-        knows_directories = true;
-        if (note_paths_of_subject(n) < 0)
+        if (!directories)
+            n.directories = directories = model_list_mount_directories(n.model);
+        if (!directories || note_paths_of_subject(&n) < 0)
             return -ENOMEM;
     }
     return 0;
@@ -254,12 +209,10 @@ uint32_t disk_paths_warn(struct request *r, const struct rpc_texts *resource_ids
 {
     if (resource_ids->count == 0)
         return ERR_SUCCESS;
-    json_auto_t *directories = json_object(), *notes = json_array();
-    struct path_notes n = {.model = request_model(r),
-                           .directories = directories,
-                           .notes = notes,
-                           .with_remedies = true};
-    uint32_t code = note_paths_of_edited(&n, resource_ids) < 0 ? ERR_NOT_ENOUGH_MEMORY : 0;
+    json_auto_t *notes = json_array();
+    const struct path_notes n = {
+        .model = request_model(r), .notes = notes, .warnings = notes, .with_remedies = true};
+    uint32_t code = !notes || note_paths_of_edited(n, resource_ids) < 0 ? ERR_NOT_ENOUGH_MEMORY : 0;
     for (size_t i = 0; i < json_array_size(notes) && !code; i++) {
         const char *text = json_text_field(json_array_get(notes, i), "text");
         const char *remedy = json_text_field(json_array_get(notes, i), "remedy");
@@ -279,23 +232,21 @@ uint32_t disk_paths_warn(struct request *r, const struct rpc_texts *resource_ids
 static bool is_directory_provided(const struct path_notes *n, const struct resource *disk,
                                   const struct pointer_list *providers)
 {
-    const char *id, *wanted = json_text_field(n->directories, disk->o.id);
+    const char *id;
     const json_t *value;
     json_object_foreach (n->directories, id, value) {
-        const char *directory = json_string_value(value);
         const struct resource *each = model_resource(n->model, id);
-        if (path_within(directory, wanted) && path_within(wanted, directory) &&
-            (each->o.state == RESOURCE_ONLINE || list_contains(providers, each)))
+        if (each->o.state == RESOURCE_ONLINE && disks_share_directory(n->directories, disk, each))
             return true;
     }
-    return false;
+    return has_disk_at_directory(n, providers, disk);
 }
 
 static uint32_t refuse_start_beneath_disk(struct request *r, const struct path_notes *n,
                                           const struct resource *user, const struct property *p)
 {
     _cleanup_(list_fini) struct pointer_list before_user = {0}, before_disk = {0};
-    const struct resource *disk = find_disk_of_property(n, user, p);
+    const struct resource *disk = property_find_disk(n->model, n->directories, user, p);
     if (!disk || disk->group != user->group || !needs_disk_dependency(n->model, user, disk) ||
         !can_add_dependency(user, disk))
         return ERR_SUCCESS;
@@ -322,29 +273,66 @@ static bool would_online_start(const struct resource *r)
     return !r->want_online || r->o.state == RESOURCE_FAILED || r->group->o.state != GROUP_PENDING;
 }
 
+/* Warns of a start that the embedded engine will hold back, unless the disk is coming too. */
+static uint32_t warn_of_disk_wait(struct request *r, const struct path_notes *n,
+                                  const struct resource *user, const struct starts *starts)
+{
+    _cleanup_(disk_wait_fini) struct disk_wait w = {};
+    if (disk_wait_find(n->model, n->directories, user, &w) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (w.disks.count == 0 || disk_wait_ends_soon(&w) ||
+        has_disk_at_directory(n, &starts->resources, w.disks.items[0]) ||
+        (r->warning && strlen(r->warning) > NDR_REASON_MAX / 2))
+        return ERR_SUCCESS;
+    const struct object *disk = w.disks.items[0];
+    _cleanup_free_ char *warning = text_format(
+        "'%s' does not start until the disk '%s' is online, which holds its %s; if it "
+        "needs no disk there, run 'clusport resource set %s " IGNORE_DISK_PATHS "=true'",
+        user->o.name, disk->name, w.property, shell_escaped(name_for_remedy(&user->o)));
+    return warning ? request_add_warning(r, warning) : ERR_NOT_ENOUGH_MEMORY;
+}
+
+static bool is_online_command(const struct model_command *in)
+{
+    return in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_ONLINE_RESOURCE;
+}
+
+static bool accepts_start_beneath_disk(const struct request *r, const struct model_command *in)
+{
+    return r->ignores_resource_status || request_accepts_data_loss(r, in);
+}
+
 uint32_t disk_paths_check_online(struct request *r, const struct model_command *in)
 {
     _cleanup_(starts_fini) struct starts starts = {0};
     json_auto_t *directories = NULL;
     const struct model *m = request_model(r);
-    if ((in->kind != COMMAND_ONLINE_GROUP && in->kind != COMMAND_ONLINE_RESOURCE) ||
-        r->ignores_resource_status || request_accepts_data_loss(r, in))
+    if (!is_online_command(in) || accepts_start_beneath_disk(r, in))
         return ERR_SUCCESS;
     uint32_t code = command_list_starts(m, in, &starts) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
     for (size_t i = 0; i < starts.resources.count && !code; i++) {
         const struct resource *user = starts.resources.items[i];
-        if (!would_online_start(user) || resource_is_mount(user) || !has_absolute_path(user))
+        if (user->o.state == RESOURCE_ONLINE || !resource_may_await_disk(user))
             continue;
-        if (!directories) {
-            directories = json_object();
-            if (list_mount_directories(m, directories) < 0)
-                return ERR_NOT_ENOUGH_MEMORY;
-        }
+        if (!directories)
+            directories = model_list_mount_directories(m);
+        if (!directories)
+            return ERR_NOT_ENOUGH_MEMORY;
         const struct path_notes n = {.model = m, .directories = directories};
-        for (size_t k = 0; k < user->o.private_.count && !code; k++)
+        for (size_t k = 0; k < user->o.private_.count && !code && would_online_start(user); k++)
             code = refuse_start_beneath_disk(r, &n, user, &user->o.private_.items[k]);
+        if (!code && !model_cluster(m)->is_mirror &&
+            (user->o.state != RESOURCE_ONLINE_PENDING || !user->may_run))
+            code = warn_of_disk_wait(r, &n, user, &starts);
     }
     return code;
+}
+
+void disk_paths_pass_override(const struct request *r, struct model_command *command)
+{
+    if (!r->service->options->use_pacemaker && is_online_command(command) &&
+        accepts_start_beneath_disk(r, command))
+        command->number = ONLINE_BENEATH_DISKS;
 }
 
 /* ---- previews ---- */
@@ -370,7 +358,7 @@ static bool runs_on_foreign_disk(const struct resource *user, const struct resou
         resource_node(user) != resource_node(disk))
         return false;
     for (size_t i = 0; i < properties->count; i++)
-        if (is_property_on_disk(user, &properties->items[i], directory))
+        if (property_is_on_disk(user, &properties->items[i], directory))
             return true;
     return false;
 }
@@ -395,24 +383,26 @@ static int add_disk_losses(const struct model *m, const struct resource *disk,
 
 int disk_paths_complete_preview(const struct model *m, const char *preview, struct buffer *out)
 {
-    _cleanup_(list_fini) struct pointer_list stopped = {0};
-    json_auto_t *parsed = NULL, *types = json_object(), *directories = json_object();
-    const char *id;
-    const json_t *directory;
+    _cleanup_(list_fini) struct pointer_list stopped = {0}, disks = {0};
+    json_auto_t *parsed = NULL;
     if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
         return -ENOMEM;
     json_t *actions = json_object_get(parsed, "actions");
     for (size_t i = 0; i < json_array_size(actions); i++) {
         const struct resource *r = resource_stopped_by(m, json_array_get(actions, i));
         if (r && (list_append_once(&stopped, (void *)r) < 0 ||
-                  add_mount_directory(m, r, types, directories) < 0))
+                  (resource_is_mount(r) && list_append_once(&disks, (void *)r) < 0)))
             return -ENOMEM;
     }
-    if (json_object_size(directories) == 0)
+    if (disks.count == 0)
         return buffer_append(out, preview, strlen(preview));
-    json_object_foreach (directories, id, directory) {
-        if (add_disk_losses(m, model_resource(m, id), json_string_value(directory), &stopped,
-                            actions) < 0)
+    json_auto_t *directories = model_list_mount_directories(m);
+    if (!directories)
+        return -ENOMEM;
+    for (size_t i = 0; i < disks.count; i++) {
+        const struct resource *disk = disks.items[i];
+        const char *directory = json_text_field(directories, disk->o.id);
+        if (*directory && add_disk_losses(m, disk, directory, &stopped, actions) < 0)
             return -ENOMEM;
     }
     return json_text_append(parsed, out);

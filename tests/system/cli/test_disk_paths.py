@@ -35,17 +35,69 @@ class SingleMachine(CliTest):
                 "resource create share --group web --type 'File Share' FileSystemId=1 "
                 "Clients=192.0.2.1 Path=/srv/db/log/old",
                 f"resource create beside --group db {DUMMY} fake=/srv/db2")
-        notes = self.json("check", "--strict")["notes"]
+        notes = self.json("check")["warnings"]
         self.assertEqual([note["text"] for note in notes], [
             "the log has its Directory on the disk data, but does not depend on it",
             "app has its CurrentDirectory on the disk data, but does not depend on it",
             "share has its Path on the disk the log, but does not depend on it"])
-        self.assertEqual(self.json("check", "web")["notes"], notes[2:])
-        self.assertRegex(self.done("check"), r"note: app .*\s+clusport resource depend app data")
+        self.assertEqual(run("check", "--strict").returncode, 3)
+        self.assertRegex(self.done("check"), r"warning: app .*\s+clusport resource depend app data")
+        problem, = self.json("status")["problems"]
+        self.assertEqual((problem["severity"], len(problem["conditions"])), ("warning", 3))
         for note in notes:
             result = run_shell("-c", note["remedy"])
             self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertEqual(self.json("check")["notes"], [])
+        self.assertEqual(self.json("check", "--strict")["notes"], [])
+        self.assertEqual(self.json("status")["problems"], [])
+
+    def test_intended_layouts_are_only_notes(self):
+        self.do("resource depend 'the log' data", "group depend web db",
+                f"resource create page --group web {DUMMY} fake=/srv/db/www",
+                "resource create app --group db --type 'Generic Application' CommandLine=true "
+                "CurrentDirectory=/srv/db IgnoreDiskPaths=true",
+                f"resource create helper --group db {DUMMY} fake=/srv/db",
+                "resource depend data helper")
+        notes = self.json("check", "--strict")["notes"]
+        self.assertEqual([note["text"].split()[0] for note in notes], ["page", "app", "helper"])
+        self.assertEqual(self.json("check", "web")["notes"], notes[:1])
+        self.assertEqual(self.json("status")["problems"], [])
+
+    def begin_wait(self):
+        """Creates "page", and lets it wait for the disk of another group."""
+        self.do(f"resource create page --group web {DUMMY} fake=/srv/db/www")
+        for option in "--dry-run", "--wait":
+            result = run("group", "online", "web", option)
+            self.assertIn("'page' does not start until the disk 'data' is online", result.stderr)
+        self.assertIn("resource 'data' was taken offline", result.stderr)
+        self.assertNotEqual(result.returncode, 0)
+        self.assertEqual(self.show("page")["state"], "OnlinePending")
+        self.assertIn("it starts after the disk 'data', which holds its fake", run("status").stdout)
+
+    def test_wait_ends_with_the_disk(self):
+        self.begin_wait()
+        self.do("group online db --wait")
+        self.await_state("online", "page")
+
+    def test_wait_ends_with_the_property(self):
+        self.begin_wait()
+        self.do("resource set page IgnoreDiskPaths=true")
+        self.await_state("online", "page")
+        self.do("resource restart page --wait --safe", "resource unset page IgnoreDiskPaths")
+        self.assertNotIn("needs a restart", self.do("resource show page"))
+        self.refused(1, "resource", "restart", "page", "--safe")
+
+    def test_override_ends_one_wait(self):
+        self.begin_wait()
+        self.do("group online web --wait --accept-data-loss")
+        self.assertIn("it starts after the disk 'data'", self.refused(3, "resource", "restart", "page"))
+
+    def test_remedy_of_a_waiting_resource(self):
+        self.begin_wait()
+        remedy, = (w["remedy"] for w in json.loads(run("check", "--format", "json").stdout)["warnings"]
+                   if w["text"].startswith("page"))
+        result = run_shell("-c", remedy)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.await_state("online", "page")
 
     def test_start_beneath_the_disk(self):
         self.do(f"resource create 'my app' --group db {DUMMY} fake=/srv/db/www")
@@ -58,8 +110,9 @@ class SingleMachine(CliTest):
 
     def test_starts_that_pass(self):
         self.do(f"resource create app --group db {DUMMY} fake=/srv/db",
-                "resource online app --wait --accept-data-loss", "resource restart app",
-                "group online db --wait",  # only the disks start, one on the other
+                "resource online app --wait --accept-data-loss")
+        self.assertIn("will also stop 'app'", self.refused(3, "resource", "restart", "app"))
+        self.do("group online db --wait",  # the disks start, one on the other, and end that wait
                 "resource offline app --wait", "resource online app --wait",
                 "group offline db --wait")
         self.do("resource depend data app", "group online db --wait", "group offline db --wait",
@@ -109,10 +162,13 @@ class Pacemaker(PacemakerTest):
                               for name, of, disk in (("free", "lone", "own"), ("bound", "pcs", "own"),
                                                      ("guest", "own", "pcs"))])
         self.forecast()
-        notes = json.loads(run("check", "--format", "json").stdout)["notes"]
-        self.assertEqual({note["text"].split()[0]: bool(note["remedy"]) for note in notes
+        notes = json.loads(run("check", "--format", "json").stdout)
+        self.assertEqual({note["text"].split()[0]: (field, bool(note["remedy"]))
+                          for field in ("warnings", "notes") for note in notes[field]
                           if note["kind"] == "disk-dependency"},
-                         {"free": True, "bound": False, "guest": False})
+                         {"free": ("warnings", True), "bound": ("notes", False),
+                          "guest": ("notes", False)})
+        self.assertIn("free has its fake on the disk disk-own", run("status").stdout)
 
     def test_only_an_online_with_a_remedy_is_refused(self):
         def members(of, wanted=False):

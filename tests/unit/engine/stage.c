@@ -333,7 +333,8 @@ static void set_property(const char *object, const char *name, const char *value
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     _cleanup_(buffer_fini) struct buffer list = {0};
-    const bool is_text = strcmp(name, "Setting") == 0 || strcmp(name, "WatchResources") == 0;
+    const bool is_text = strcmp(name, "Setting") == 0 || strcmp(name, "WatchResources") == 0 ||
+                         strcmp(name, "Directory") == 0 || strcmp(name, "IgnoreDiskPaths") == 0;
     assert_int_equal(is_text ? property_set_text(&t, name, value)
                              : property_set_dword(&t, name, (uint32_t)strtoll(value, NULL, 10)),
                      0);
@@ -392,6 +393,19 @@ static void create_objects(char *const *names, bool is_set)
             ASK(CREATE_RESOURCE, .new_id = id, .name = *name, .parent_id = names[0],
                 .type_name = "Type");
     }
+}
+
+static void create_disk(const char *group, const char *name, const char *directory)
+{
+    static const char type[] =
+        "{\"name\": \"Disk\", \"agent\": \"ocf:clusport:physical-disk\", \"class\": \"storage\","
+        "\"looks_alive_ms\": 50000000, \"is_alive_ms\": 60000000, \"properties\": "
+        "[{\"name\": \"Directory\", \"format\": \"sz\", \"parameter\": \"directory\"}]}";
+    char id[NAME_SIZE + 3];
+    snprintf(id, sizeof(id), "id-%s", name);
+    ASK(DEFINE_TYPE, .data = type, .size = strlen(type));
+    ASK(CREATE_RESOURCE, .new_id = id, .name = name, .parent_id = group, .type_name = "Disk");
+    set_property(name, "Directory", directory);
 }
 
 static void on_previewed(struct engine_preview *, uint32_t code, const char *text)
@@ -600,6 +614,8 @@ static const char *stage_play(const char *step, unsigned failing_allocation)
     the.failing_allocation = failing_allocation;
     if (strcmp(words[0], "group") == 0 || strcmp(words[0], "group-set") == 0)
         create_objects(words + 1, words[0][5]);
+    else if (strcmp(words[0], "disk") == 0)
+        create_disk(words[1], words[2], words[3]);
     else if (strcmp(words[0], "set") == 0)
         set_property(words[1], words[2], rest[3]);
     else if (strcmp(words[0], "type") == 0)
