@@ -73,7 +73,7 @@ struct disk {
     int check_level;
     int timeout_ms; /* 0 if the caller has set none */
     bool is_poll, is_clone, is_run_by_pacemaker;
-    bool may_end_processes, may_be_cloned, stops_fast;
+    bool may_end_processes, may_be_cloned, stops_fast, ignores_writers;
 };
 
 struct disk disk_read_parameters(void);

@@ -21,6 +21,7 @@ static const struct {
     {"fast_stop", "boolean", "no", "Whether a stop gives up after 6 seconds"},
     {"force_clones", "boolean", "false", "Whether a local file system may run as a clone"},
     {"force_unmount", "string", "true", "Whether a stop terminates the users of the mount"},
+    {"ignore_writers", "boolean", "false", "Whether others may have the device open for writing"},
     {"term_signals", "string", "TERM", "Signals for the users of the mount"},
     {"kill_signals", "string", "KILL", "Signals for the users that remain after half the timeout"},
     {"signal_delay", "string", "1", "Ignored: a stop continues when the users have exited"},
@@ -76,6 +77,7 @@ struct disk disk_read_parameters(void)
         .may_end_processes = is_parameter_true("force_unmount") ||
                              is_word_of(parameter_value("force_unmount"), "safe move"),
         .may_be_cloned = is_parameter_true("force_clones"),
+        .ignores_writers = is_parameter_true("ignore_writers"),
         .stops_fast = is_parameter_true("fast_stop"),
     };
 

@@ -215,6 +215,18 @@ class Owners(SharedDisks):
         self.clusport("node2", "node", "drain", "node1", "--wait", "--accept-data-loss")
         self.assertEqual(self.hosts("/run/busy"), ["node2"])
 
+    def test_server_on_each_node(self):
+        device = self.online_disk("served")
+        for node in "node1", "node2":
+            self.hold(node, device, "os.O_RDWR")
+        self.assertIn("IgnoreWriters=true", self.refused("node2", "node", "drain", "node1"))
+        self.clusport("node2", "resource", "set", "served", "IgnoreWriters=true")
+        self.settle()
+        self.assertEqual(self.hosts("/run/served"), ["node1"])
+        self.clusport("node2", "node", "drain", "node1", "--wait")
+        self.assertEqual(self.hosts("/run/served"), ["node2"])
+        self.assertNotIn("open for writing", self.attempt("node2", "check").stdout)
+
     def test_drain_ends_the_writers_of_the_group(self):
         """One is a member, and the other works on the disk."""
         device = self.online_disk("raw")

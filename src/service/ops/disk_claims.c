@@ -80,6 +80,7 @@ static int add_disk_claim(const struct model *m, const struct resource *r,
                              .is_of_directory = is_of_directory,
                              .is_on_single_machine = all->is_on_single_machine,
                              .writes = mounts_writable(options),
+                             .ignores_writers = is_switch_on(disk_parameter(&d, "ignore_writers")),
                              .is_shareable = is_cluster_file_system(fstype, options)};
     c->name = is_of_directory ? text_format(DISK_MOUNTED_AT "%s", disk_parameter(&d, "directory"))
                               : strdup(device);

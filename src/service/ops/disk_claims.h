@@ -22,9 +22,10 @@ struct disk_claim {
     bool is_of_directory;
     bool is_on_single_machine;
     bool writes;
-    bool is_shareable;   /* the file system is made for several nodes */
-    bool is_planned;     /* the resource gets this device only with the request */
-    bool is_requested;   /* a request is about to put the claim into effect, or to widen it */
+    bool ignores_writers; /* only an exclusive open holds its device */
+    bool is_shareable;    /* the file system is made for several nodes */
+    bool is_planned;      /* the resource gets this device only with the request */
+    bool is_requested;    /* a request is about to put the claim into effect, or to widen it */
     bool may_mount;      /* the claim is requested, or a request may restart or move its resource */
     bool is_from_memory; /* the device hangs, and its last known identities stand in */
 };

@@ -106,6 +106,8 @@ static bool survey_report_second_use(struct survey *s, const struct disk_claim *
                                      const struct node_mounts *mounts, enum device_use use)
 {
     const char *name = c->resource->o.name;
+    if (use == USE_SHARED_HOLD && c->ignores_writers)
+        return false;
     NODE_MOUNT_FOREACH (m, mounts) {
         const struct node_mount *second =
             node_mount_is_of_claim(m, c) ? find_second_use(mounts, c, m, use) : NULL;

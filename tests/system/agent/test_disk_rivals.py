@@ -109,6 +109,31 @@ class Held(DiskTest):
         self.expect("start")
         self.expect_stop()
 
+    def test_ignored_writer(self):
+        device = self.new_disk()
+        writer = self.hold(device, "os.O_RDWR")
+        self.expect("start", ignore_writers="true")
+        self.expect_stop(spared=[writer])
+        self.hold(device)
+        self.expect("start", CONFIGURED, "holds the device exclusively", ignore_writers="true")
+
+    def test_server_of_the_device_is_no_holder(self):
+        """As for qemu-nbd, sysfs names a thread of the server."""
+        device = self.new_disk()
+        entry = os.path.basename(device)
+        number = read(f"/sys/class/block/{entry}/dev").strip()
+        shell(f"mkdir numbers {entry}; ln -s {self.folder}/{entry} numbers/{number}\n"
+              "mount --bind numbers /sys/dev/block")
+        self.addCleanup(shell, "umount /sys/dev/block")
+        server = self.python(
+            f"import os, threading; os.open('{device}', os.O_RDWR)\n"
+            "thread = threading.Thread(target=threading.Event().wait, daemon=True); thread.start()\n"
+            f"with open('{entry}/pid', 'w') as file: print(thread.native_id, file=file)")
+        self.expect("start")
+        self.expect_stop(spared=[server])
+        writer = self.hold(device, "os.O_WRONLY")
+        self.expect("start", CONFIGURED, f"({writer.pid}) has the device open for writing")
+
     def test_partition_editor_holds_no_partition(self):
         shell("truncate -s 8M image")
         disk = self.attach("image", PARTITIONED)

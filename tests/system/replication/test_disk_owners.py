@@ -435,6 +435,17 @@ class Owners(ClusterTest):
         self.network.later(1, writer.kill)
         self.granted("node pause node1 --drain")
 
+    def test_ignored_writers(self):
+        mounted, idle = self.create(), self.create()
+        self.mount(mounted)
+        name = self.name("served", mounted, idle)
+        own = {"agent": "ocf:clusport:physical-disk"}
+        self.start({**disk("a", name, "1", owners="12", ignore_writers="true"), **own}, to="node2")
+        for device in mounted, idle:
+            with open(device, "r+b") as opened:
+                self.enterContext(subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=opened))
+        self.granted("node pause node1 --drain")
+
     def test_mount_by_hand(self):
         free, read, gfs, filled = (self.create() for _ in range(4))
         self.mount(read, "--read-only")
