@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "change/progress.h"
+#include "model/disk_wait.h"
 #include "model/internal.h"
 #include "model/property_effects.h"
 #include "model/schema.h"
@@ -51,6 +52,19 @@ static const struct resource *find_final_failure(const struct progress_search *s
 
 static const struct resource *find_blocker(struct progress_search *s, const struct object *o);
 
+/* Returns the resource that keeps down the disk for which a start waits, or NULL. */
+static const struct resource *find_blocker_of_disk(struct progress_search *s,
+                                                   const struct resource *r)
+{
+    _cleanup_(disk_wait_fini) struct disk_wait w = {};
+    if (disk_wait_find_present(s->m, r, &w) < 0 || w.disks.count == 0)
+        return NULL;
+    for (size_t i = 1; i < w.disks.count; i++)
+        if (!find_blocker(s, w.disks.items[i]))
+            return NULL;
+    return find_blocker(s, w.disks.items[0]);
+}
+
 static const struct resource *find_blocker_of_resource(struct progress_search *s,
                                                        const struct resource *r)
 {
@@ -68,7 +82,16 @@ static const struct resource *find_blocker_of_resource(struct progress_search *s
         if (blocker)
             return blocker;
     }
-    return NULL;
+    return find_blocker_of_disk(s, r);
+}
+
+static const struct resource *find_blocker_of_members(struct progress_search *s,
+                                                      const struct group *g)
+{
+    const struct resource *blocker = NULL;
+    for (size_t i = 0; i < g->resources.count && !blocker; i++)
+        blocker = find_blocker_of_disk(s, g->resources.items[i]);
+    return blocker;
 }
 
 /* A group waits for those before it only until it begins to start, and only if they are wanted.
@@ -90,6 +113,8 @@ static const struct resource *find_blocker_of_group(struct progress_search *s,
         const struct resource *blocker = object_shown_state(&before->o) == GROUP_FAILED
                                              ? find_final_failure(s, before->resources)
                                              : find_blocker(s, &before->o);
+        if (!blocker)
+            blocker = find_blocker_of_members(s, before);
         if (blocker && !(blocker->want_online && restart_keeps_trying(&blocker->o)))
             return blocker;
     }
@@ -185,6 +210,8 @@ static char *judge_progress(struct progress_search *s, const struct object *o, b
                            PROGRESS_OVERTAKEN " overtaken by a later request", r->o.name);
     if (members.count == 0 && !model_cluster(s->m)->is_mirror)
         return text_format(PROGRESS_BLOCKED " group '%s' has no resources", o->name);
+    if (to_online && is_group && (r = find_blocker_of_members(s, g)))
+        return describe_blocker(PROGRESS_BLOCKED, r);
     if (to_online && ((r = find_blocker(s, o)) || (r = find_blocker(s, &g->o))))
         return describe_blocker(PROGRESS_BLOCKED, r);
     return strdup(PROGRESS_UNDER_WAY);

@@ -336,6 +336,7 @@ static void request_submit(struct request *r, struct model_command *command)
     command->actor.pid = client->pid;
     command->detail = r->client->request_reason;
     note_edited_resources(r, command);
+    disk_paths_pass_override(r, command);
     r->flight.wait.done = on_request_durable;
     if (r->pending_usec) /* without the timer the caller times out */
         sd_event_add_time(r->service->loop, &r->pending_timer, CLOCK_MONOTONIC, r->pending_usec,

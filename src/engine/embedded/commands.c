@@ -181,7 +181,8 @@ uint32_t failover_check_online_group(const struct failover *f, const struct grou
         if (n != g->owner)
             return ERR_HOST_NODE_NOT_GROUP_OWNER;
     }
-    if (has_pending_resource(g))
+    /* This request may be what starts the awaited disk. */
+    if (has_pending_resource(g) && !order_holds_group_for_disk(f, g))
         return ERR_INVALID_STATE;
     uint32_t code = check_node_is_usable(g->owner);
     for (size_t i = 0; i < g->resources.count && code == ERR_SUCCESS; i++)
@@ -448,7 +449,10 @@ uint32_t failover_apply(struct failover *f, const struct model_command *in)
 {
     if (command_find_rival(f->model, in))
         return ERR_SHARING_VIOLATION;
+    order_forget_disks(f);
     uint32_t code = dispatch_command(f, in);
+    if (code == ERR_IO_PENDING)
+        order_apply_override(f, in);
     failover_start_released(f);
     order_follow(f);
     return code;

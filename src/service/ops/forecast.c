@@ -123,6 +123,9 @@ static int add_conditions_and_health(const struct request *r, const json_t *stor
     if (conditions_append_own(warnings, r->service) < 0 ||
         conditions_append_ignored_values(warnings, request_model(r)) < 0)
         return -1;
+    if (!r->service->options->is_replayed &&
+        disk_paths_add_warnings(request_model(r), pipeline_knows_states(p), warnings) < 0)
+        return -1;
     if (pipeline_storage_state(p) != STORAGE_FAILS)
         return forecast_add_health(request_model(r), stored, pipeline_knows_states(p), may_fold,
                                    forecast);

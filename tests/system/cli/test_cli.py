@@ -301,7 +301,7 @@ class CommandLine(CommandTest):
         self.done("resource", "unset", "typed", "--common", "RestartDelay")
         after = self.show("typed")
         self.assertEqual(after["properties"], {"Device": "/dev/sdb", "Directory": "/srv", "FSType": "ext4", "Options": "",
-                                               "EndProcesses": "true"})
+                                               "EndProcesses": "true", "IgnoreWriters": ""})
         self.assertNotEqual(after["common"]["RestartDelay"], 5)
         self.done("resource", "unset", "typed", "Device")
         self.assertIn("Device is not set; to set it: clusport resource set 'typed' Device=VALUE",
