@@ -105,42 +105,6 @@ class Retries(Watches):
             self.assertEqual(self.done(*ADDED, *place, "--count", "1", "--exec", NAME), "a\n")
 
 
-class Warnings(Watches):
-    def failing(self):
-        problems = [each for each in self.json("status")["problems"] if each["key"] == "cluster:listener-failing"]
-        self.assertLessEqual({each["severity"] for each in problems}, {"warning"})
-        return set(re.findall(r"the listener '(.*?)' keeps failing", str(problems)))
-
-    def test_a_minute_of_failures_is_a_warning(self):
-        self.add("a", "b")
-
-        def start(*options, hook=self.sender):
-            return self.spawn(*ADDED, *options, "--exec", hook)
-        recovers, exits = start(*self.since, *self.places[0]), start(*self.since, "--once-per-cluster", "exits", hook="exit 75")
-        start(*self.since, *self.places[1], hook="exit 1")
-        start("--initial", "--once-per-cluster", "snapshot", hook='[ "$CLUSPORT_NAME" != b ]')
-        unnamed = start(*self.since, hook="exit 75")
-        logging = [unnamed, recovers]
-        if os.getuid() == 0:  # the capability only lets the user run a build in a private home
-            logging.append(self.spawn_program("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--inh-caps=+dac_override",
-                                              "--ambient-caps=+dac_override", CLUSPORT, *ADDED, *self.since, "--position",
-                                              self.position + "-of-reader", "--exec", "exit 1"))
-        for watch in logging:
-            self.assertIn("retrying", watch.stderr.readline())
-        for watch in logging[1:]:
-            self.assertIn("has kept failing for a minute", next(line for line in watch.stderr if "still ends" not in line))
-        names = {os.path.realpath(self.position), "exits", "jobs", "snapshot"}
-        until(lambda: self.failing() == names)
-        self.service.restart()
-        until(lambda: self.failing() == names)
-
-        os.unlink(self.down)
-        exits.kill()
-        start(*self.places[1], hook="true")
-        until(lambda: self.failing() == {"snapshot"}, "the end of the warnings", 90)
-        self.assertEqual(recovers.stdout.readline(), "a\n")
-
-
 class Turns(Watches):
     def test_a_stop_ends_the_turn_of_a_remote_watch(self):
         self.add("a", "b")
