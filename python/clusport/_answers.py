@@ -37,6 +37,8 @@ class Step:
     result: Optional[int] = None
     exit_code: Optional[int] = None
     signal: Optional[int] = None
+    awaited: Optional[str] = None  #: the resource for whose operation a step of the kind "wait" has waited
+    ongoing: bool = False  #: that wait has not ended
 
 
 @dataclass(frozen=True)
@@ -155,6 +157,7 @@ class GroupHealth:
     name: str
     id: str
     health: str  #: "whole", "degraded", "down", "offline" or "unknown": see clusport-status(1)
+    blocked_by: Optional[str] = None  #: on a single machine, the failed group that this group starts after
 
 
 @dataclass(frozen=True)

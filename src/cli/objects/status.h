@@ -31,6 +31,8 @@ struct status_row {
     enum certainty is_at_risk;
     const char *health;
     const char *actual_state, *awaited_node; /* or NULL */
+    const char
+        *blocked_by;       /* the failed group that it starts after, or NULL; members have it too */
     const char *down;      /* what a group lacks that should run and is down, or else NULL */
     const json_t *outlook; /* its entry in the forecast's "groups", or NULL */
 };

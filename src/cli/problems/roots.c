@@ -277,7 +277,8 @@ static bool is_failure_older(const struct cluster_view *v, const struct diagnosi
            d->cause != CAUSE_RESOURCE_FAILED;
 }
 
-struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_group *g)
+static struct diagnosis diagnose_group_alone(const struct cluster_view *v,
+                                             const struct view_group *g)
 {
     struct diagnosis d = {.group = g, .root = unknown_root};
     choose_explaining_incidents(v, &d);
@@ -296,4 +297,22 @@ struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_
     if (d.is_down || d.is_degraded)
         d.root = trace_group(v, &d);
     return d;
+}
+
+/* A group that starts after a failed one belongs to that group's problem. */
+struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_group *g)
+{
+    struct diagnosis d = diagnose_group_alone(v, g);
+    const struct view_group *blocker = d.is_down && !d.failed && g->row->blocked_by
+                                           ? view_find_group(v, g->row->blocked_by)
+                                           : NULL;
+    if (!blocker)
+        return d;
+    const struct diagnosis first = diagnose_group_alone(v, blocker);
+    const bool is_fault =
+        first.failed || (first.cause == CAUSE_RESOURCE_FAILED && !first.is_upgrade);
+    if (!is_fault || first.root.type == ROOT_UNKNOWN)
+        return d;
+    return (struct diagnosis){
+        .group = g, .cause = CAUSE_UNKNOWN, .is_down = true, .is_stuck = true, .root = first.root};
 }

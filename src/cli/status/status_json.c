@@ -63,6 +63,7 @@ static void put_group_fields(struct buffer *b, const struct cluster_status *s,
     put_status_text(b, "health", g->health);
     put_status_text(b, "actual_state", g->actual_state);
     put_status_flag(b, "migrating", g->is_migrating);
+    put_status_text(b, "blocked_by", g->blocked_by);
     if (!s->has_forecast)
         return;
     put_status_text(b, "waits_for_node", g->awaited_node);

@@ -21,19 +21,19 @@
 static const char *state_to_count(const struct status_row *resource)
 {
     static const char note[] = "migrating live";
+    if (resource->blocked_by && strcmp(resource->state, "OnlinePending") == 0)
+        return "Blocked";
     return strncmp(resource->detail, note, strlen(note)) == 0 ? "Migrating" : resource->state;
 }
 
 char *status_counts(const struct cluster_status *s)
 {
-    static const char *const states[][2] = {{"Failed", "failed"},
-                                            {"OnlinePending", "starting"},
-                                            {"OfflinePending", "stopping"},
-                                            {"Pending", "pending"},
-                                            {"Initializing", "initializing"},
-                                            {"Offline", "offline"},
-                                            {"Migrating", "migrating"},
-                                            {"Online", "online"}};
+    static const char *const states[][2] = {
+        {"Failed", "failed"},          {"Blocked", "blocked"},
+        {"OnlinePending", "starting"}, {"OfflinePending", "stopping"},
+        {"Pending", "pending"},        {"Initializing", "initializing"},
+        {"Offline", "offline"},        {"Migrating", "migrating"},
+        {"Online", "online"}};
     size_t counts[ARRAY_SIZE(states)] = {0};
     STATUS_FOREACH (row, s->resources) {
         const char *state = state_to_count(row);
