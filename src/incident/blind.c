@@ -216,12 +216,16 @@ void blind_add_pause(struct incidents *t, const char *node, int64_t began_ns, in
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
 {
     const int64_t from_ms = tracker_time_of(t, began_ns), until_ms = tracker_time_of(t, ended_ns);
-    const enum blind_reason reason =
-        until_ms - from_ms < t->timing.token_ms ? BLIND_PAUSE : BLIND_LONG_PAUSE;
+    const bool is_tolerated = !tracker_is_mirror(t) || until_ms - from_ms < t->timing.token_ms;
+    const enum blind_reason reason = is_tolerated ? BLIND_PAUSE : BLIND_LONG_PAUSE;
     /* A pause that ended well before this term is ignored, because another leader was recording
      * then. */
     if (!t->term.transaction || until_ms < t->term.blind_since_ms - tracker_notice_ms(t))
         return;
+    if (ended_ns - began_ns < SHORTEST_PAUSE_MS * NS_PER_MS) {
+        blind_add(t, (struct blind_period){BLIND_NONE, from_ms, until_ms + REPORT_MS, from_ms});
+        return;
+    }
     tell_pause(t, node, began_ns, ended_ns);
     /* The engine was paused too, so its times for the incidents of that period are too late, and
      * the pause must widen their bounds. */

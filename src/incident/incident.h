@@ -110,6 +110,13 @@ struct operation_fact {
     bool is_repeated;  /* it was reported before, so an earlier leader may have recorded it */
 };
 
+/* An operation for whose end Pacemaker leaves a resource waiting. */
+struct wait_fact {
+    const char *operation; /* "the start of web on node2" */
+    const char *resource;  /* name of the operation's resource */
+    int64_t since_ns;      /* beginning of the wait on the wall clock, in whole seconds */
+};
+
 struct incident_question {
     uint64_t number;
     enum object_type type; /* OBJECT_GROUP or OBJECT_NODE */
@@ -163,13 +170,17 @@ void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
 void incidents_await_start(struct incidents *t, int64_t recorded_until_ns);
 #define SHORTEST_PAUSE_MS 3000
 /* Notes that this node was paused between these wall clock times. The same pause may be reported
- * more than once. */
+ * more than once. One that is shorter than SHORTEST_PAUSE_MS is no gap, and only widens the bounds
+ * of incidents. */
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns,
                           int64_t ended_ns);
 /* The first function sets the number of the engine's report that the transaction applies. The
  * second then adds that report's operations, in order. */
 void incidents_set_report(struct incidents *t, int64_t number);
 void incidents_add_operation(struct incidents *t, const struct operation_fact *fact);
+/* Notes what a reported resource waits for. `fact` is NULL if it waits for no operation. */
+void incidents_note_wait(struct incidents *t, const char *resource_id,
+                         const struct wait_fact *fact);
 void incidents_observe(struct incidents *t, const struct buffer *changes);
 /* Returns whether there is an incident whose cause the engine has not been asked for yet. If so,
  * *ret is the question to ask, and is identified by `number`, which must not be 0. */

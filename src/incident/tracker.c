@@ -120,6 +120,8 @@ static bool shows_only_migration(const struct incident *i)
 static void commit_incident(struct incidents *t, struct incident *i)
 {
     outcome_update(t, i);
+    if (!incident_is_open(i))
+        wait_end(i);
     update_bounds(t, i);
     i->has_migrated &= shows_only_migration(i);
     if (i->is_outage && witness_awaited_by(i) && !tracker_object(t, i))
@@ -249,6 +251,7 @@ static void begin_term(struct incidents *t)
     unprobed_inherit(t);
     LATEST_FOREACH (i, t) {
         incident_set_clock(i, &t->clock, model_time(t->model));
+        wait_end(i); /* the first report says whether it goes on */
         tracker_set_string(t, &i->note.clock, t->clock.name);
         i->local.question = 0;
         i->local.report = i->setback.report = 0;

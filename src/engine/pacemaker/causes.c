@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine/pacemaker/causes.h"
 
+#include "base/clock.h"
 #include "base/json_read.h"
 #include "base/process_end.h"
 #include "base/text.h"
@@ -86,11 +87,25 @@ void causes_resume(struct incidents *t, int64_t recorded_until_ns, const json_t 
                               json_is_true(json_object_get(o, "has_gap")));
 }
 
+/* An operation of the resource's own group becomes a step by itself. */
+static void apply_reported_wait(struct incidents *t, const json_t *resource)
+{
+    const json_t *held_up = json_object_get(resource, "held_up");
+    const int64_t since = MIN(MAX(reported_number(held_up, "since"), 0), (int64_t)UINT32_MAX);
+    const struct wait_fact fact = {.operation = json_text_field(held_up, "by"),
+                                   .resource = json_text_field(held_up, "resource"),
+                                   .since_ns = since * NS_PER_S};
+    const bool is_step = *fact.operation && !json_is_true(json_object_get(held_up, "own"));
+    incidents_note_wait(t, json_text_field(resource, "id"), is_step ? &fact : NULL);
+}
+
 void causes_apply_state(struct incidents *t, const json_t *report)
 {
     const json_t *o;
     size_t i;
     incidents_set_report(t, reported_number(report, "number"));
+    json_array_foreach (json_object_get(report, "resources"), i, o)
+        apply_reported_wait(t, o);
     json_array_foreach (json_object_get(report, "operations"), i, o)
         incidents_add_operation(t,
                                 &(struct operation_fact){

@@ -9,7 +9,8 @@ import signal
 import time
 from datetime import datetime
 
-from commands import USER, CommandTest, run
+from commands import USER, CliTest, CommandTest, run
+from files import write_script
 from harness import main, until
 from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 
@@ -53,6 +54,23 @@ class OneMachine(CommandTest):
             incident, = until(lambda: [i for i in self.json("history", self.group)["incidents"] if i["ended"] and name in i["summary"]])
             ended = datetime.fromisoformat(incident["ended"].replace("Z", "+00:00")).timestamp()
             self.assertLessEqual(ended - incident["max_downtime_ms"] / 1000, died, incident)
+
+    def test_the_downtime_includes_a_pause_of_the_service(self):
+        app = self.resource(self.group + "-app", "Generic Application", "CommandLine=sleep 9999")
+        self.do(f"resource online {app} --wait")
+        pid = int(until(lambda: re.search(r"^watched: process (\d+)", self.done("resource", "show", app), re.M))[1])
+        self.service.process.send_signal(signal.SIGSTOP)
+        try:
+            os.kill(pid, signal.SIGKILL)
+            died = time.time()
+            time.sleep(3.5)  # this is the pause
+        finally:
+            self.service.process.send_signal(signal.SIGCONT)
+        incident, = until(lambda: [i for i in self.json("history", self.group)["incidents"] if i["ended"]])
+        ended = datetime.fromisoformat(incident["ended"].replace("Z", "+00:00")).timestamp()
+        self.assertLessEqual(ended - incident["max_downtime_ms"] / 1000, died, incident)
+        self.assertEqual(incident["cause"], "resource-failed")
+        self.assertIn("pause", [gap["reason"] for gap in self.json("history")["gaps"]])
 
     def test_quoted_time_is_unchanged(self):
         words, app = "certificate expired 2026-12-01 10:00:00 UTC", self.group + "-app"
@@ -136,6 +154,29 @@ class OneMachine(CommandTest):
         hook = "echo $CLUSPORT_INCIDENT_ID $CLUSPORT_INCIDENT_CAUSE $CLUSPORT_INCIDENT_PLANNED ${CLUSPORT_INCIDENT_DOWNTIME_MS-none}"
         self.assertEqual(self.history_text(*selection, "--exec", hook, since=since),
                          f"{incident['id']} request true none\n{incident['id']} request true {incident['downtime_ms']}\n")
+
+
+class StartOrder(CliTest):
+    def test_groups_that_wait_for_a_failed_one_belong_to_its_problem(self):
+        service = self.new_service()
+        service.start()
+        script = write_script(f"{service.folder}/db", 'test "$1" != Online || test -e "$0.repaired"')
+        self.do("group create db", "group create app", "group create web", "group depend app db", "group depend web app",
+                "resource create app-1 --group app --type ocf:heartbeat:Dummy",
+                "resource create web-1 --group web --type ocf:heartbeat:Dummy")
+        self.done("resource", "create", "db-1", "--group", "db", "--type", "Generic Script", f"ScriptFilepath={script}")
+        self.do("resource set db-1 RestartAction=0", "group online web")
+        self.await_state("failed", "db-1")
+        status = self.json("status")
+        self.assertEqual({g["name"]: g["blocked_by"] for g in status["groups"] if "blocked_by" in g}, {"app": "db", "web": "db"})
+        problem, = status["problems"]
+        self.assertEqual((problem["name"], problem["severity"]), ("db", "critical"))
+        self.assertEqual({each["name"] for each in problem["affects"] if each["type"] == "group" and each["down"]}, {"db", "app", "web"})
+        self.assertIn(": 1 failed, 2 blocked\n", run("status").stdout)
+        pathlib.Path(f"{script}.repaired").touch()
+        self.do("group online db --wait")
+        self.await_state("online", "web", "group")
+        self.assertEqual(self.json("status")["problems"], [])
 
 
 class Pacemaker(PacemakerTest):
@@ -282,6 +323,18 @@ class Pacemaker(PacemakerTest):
         text = self.done("why")
         self.assertIn("\nWhy:   page: no configuration\n", text)
         self.assertIn("\nState of page: Aborted. Port in use\n\nWhat to do: When the reason", text)
+
+    def test_a_recovery_that_is_held_up_names_the_operation(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.fail_web("crash", 1, restarts=True)
+        self.fail_web("crash", 1, restarts=True, held_up={"by": "the start of slow on node2", "resource": "slow", "since": int(time.time())})
+        until(lambda: self.problem()["advice"])
+        self.assertRegex(self.problem()["advice"], "^Wait for the operation of slow, ")
+        self.report_web("Online")
+        until(lambda: self.json("why")["incident"]["ended"])
+        step, = [each for each in self.json("why")["incident"]["steps"] if each["kind"] == "wait"]
+        self.assertEqual((step["awaited"], step.get("ongoing")), ("slow", None))
+        self.assertIn("page waited for the start of slow on node2\n", self.done("why"))
 
     def test_a_recovery_gets_no_advice_until_it_goes_round_in_circles(self):
         self.start(groups=[group("web")], resources=[resource("page", "web")])
