@@ -185,7 +185,7 @@ static void parse_view_groups(struct cluster_view *v, const struct problem_facts
             g.origin = or_exit(malloc(sizeof(*g.origin)));
             *g.origin = parse_view_record(origin);
         }
-        if (has_actual_state(row, "Pending"))
+        if (has_actual_state(row, "Pending") && !row->blocked_by)
             v->is_busy = true;
         VECTOR_APPEND(v->groups, g);
     }
