@@ -178,11 +178,65 @@ static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_QUE
     return true;
 }
 
+/* ---- a selection with more patterns than the service compares ---- */
+
+/* Returns the index of a part in the query, to whose `parts` it is added if necessary. */
+static size_t require_queried_part(struct object_query *q, uint8_t *parts, enum object_part part)
+{
+    const uint8_t *found = memchr(parts, part, q->part_count);
+    if (found)
+        return (size_t)(found - parts);
+    parts[q->part_count] = (uint8_t)part;
+    return q->part_count++;
+}
+
+/* Reads all objects with the parts that a selection looks at, and keeps the selected ones. */
+static uint32_t read_and_select_objects(struct api_object *cluster, const struct object_query *q,
+                                        const struct selection *selection,
+                                        struct objects_answer *ret)
+{
+    _cleanup_free_ CLUSPORT_OBJECTS *all = NULL;
+    uint8_t parts[PART_LIST_END]; /* no part comes twice */
+    struct object_query wide = *q;
+    wide.parts = memcpy(parts, q->parts, q->part_count);
+    const size_t id = require_queried_part(&wide, parts, PART_ID),
+                 name = require_queried_part(&wide, parts, PART_NAME),
+                 group_id = require_queried_part(&wide, parts, PART_GROUP_ID),
+                 group = require_queried_part(&wide, parts, PART_GROUP),
+                 type_name = require_queried_part(&wide, parts, PART_TYPE);
+    const uint32_t error = read_objects(cluster, &wide, NULL, &all);
+    if (error != 0)
+        return error;
+    ret->revision = all->ullRevision;
+    memcpy(ret->stale, all->szStale, sizeof(ret->stale));
+    buffer_append_zero(&ret->texts, sizeof(*all));
+    size_t at = 0;
+    for (size_t i = 0; i < OBJECT_TABLE_TYPES; i++) {
+        const enum object_type type = object_table_order[i];
+        for (DWORD k = 0; k < all->cOfType[type]; k++, at += wide.part_count) {
+            const char *const *row = all->ppszParts + at;
+            const struct selection_object facts = {type,          row[id],    row[name],
+                                                   row[group_id], row[group], row[type_name]};
+            if (!selection_matches(selection, &facts))
+                continue;
+            const bool is_last = at + q->part_count == all->cObjects * wide.part_count;
+            const char *end = is_last ? all->pTexts + all->cbTexts : row[q->part_count];
+            buffer_append(&ret->texts, row[0], (size_t)(end - row[0]));
+            ret->counts[type]++;
+        }
+    }
+    return buffer_failed(&ret->texts) ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+}
+
 uint32_t read_objects(struct api_object *cluster, const struct object_query *q,
                       const struct selection *selection, CLUSPORT_OBJECTS **ret)
 {
     struct objects_answer answer = {0};
-    uint32_t error = read_queried_objects(cluster, q, selection, &answer);
+    struct pattern_total patterns = {};
+    selection_count_patterns(selection, &patterns);
+    uint32_t error = selection_allows_patterns(patterns)
+                         ? read_queried_objects(cluster, q, selection, &answer)
+                         : read_and_select_objects(cluster, q, selection, &answer);
     if (error == 0)
         error = hand_over_objects(q, &answer, ret);
     buffer_fini(&answer.texts);

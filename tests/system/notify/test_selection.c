@@ -190,7 +190,7 @@ static DWORD read_groups(const char *const *patterns, const char *const *objects
     return r;
 }
 
-static void test_the_service_compares_64_patterns(void **state)
+static void test_more_patterns_than_the_service_compares(void **state)
 {
     const char *patterns[65] = {"w*"};
     for (size_t i = 1; i < 64; i++)
@@ -198,10 +198,8 @@ static void test_the_service_compares_64_patterns(void **state)
     make_resource(make_group(L"web"), L"a", DUMMY);
     make_resource(make_group(L"db"), L"b", DUMMY);
     assert_ok(read_groups(patterns, LIST("group", "group/web", "group/*")));
-    assert_int_equal(read_groups(patterns, LIST("group/w*")), ERROR_INVALID_PARAMETER);
-    assert_non_null(strstr(ClusportGetReason(), "64 patterns"));
+    assert_ok(read_groups(patterns, LIST("group/w*")));
 
-    /* A port compares further patterns itself. */
     HCHANGE port = watch_selection(
         "resource.*",
         (CLUSPORT_SELECTION){.ppszGroups = patterns, .ppszObjects = LIST("resource/**")},
@@ -226,7 +224,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_groups_in_another_history, small_journal),
         OWN_CLUSTER_TEST(test_filters_of_release_1_7, small_journal),
         OWN_CLUSTER_TEST(test_bad_selections, small_journal),
-        OWN_CLUSTER_TEST(test_the_service_compares_64_patterns, small_journal),
+        OWN_CLUSTER_TEST(test_more_patterns_than_the_service_compares, small_journal),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
