@@ -13,10 +13,10 @@ from typing import Any, Callable, List, Optional, Tuple
 SONAME = "libclusapi.so.0"
 KEY = "ClusPort\\Notify"
 LIMIT_S = 3
-ERROR_FILE_NOT_FOUND, ERROR_SHARING_VIOLATION, RPC_S_SERVER_UNAVAILABLE = 2, 32, 1722
+ERROR_FILE_NOT_FOUND, ERROR_SHARING_VIOLATION, ERROR_MORE_DATA, RPC_S_SERVER_UNAVAILABLE = 2, 32, 234, 1722
 KEY_READ, KEY_ALL_ACCESS, REG_BINARY = 0x20019, 0xF003F, 3
 LONGEST_VALUE = 1 << 20
-LONGEST_STATUS = 1 << 16
+USUAL_STATUS = 1 << 16
 
 
 class CallFailed(Exception):
@@ -99,9 +99,10 @@ class Library:
         """Returns the kinds and subjects of the service's own conditions. They have no event,
         because the journal may be what has failed."""
         def run() -> bytes:
-            text = ctypes.create_string_buffer(LONGEST_STATUS)
-            size = ctypes.c_uint32(LONGEST_STATUS)
-            code = self.api.ClusportGetJournalStatus(self.cluster, text, ctypes.byref(size))
+            size, code = ctypes.c_uint32(USUAL_STATUS), ERROR_MORE_DATA
+            while code == ERROR_MORE_DATA:  # it lists all named readers
+                text = ctypes.create_string_buffer(size.value)
+                code = self.api.ClusportGetJournalStatus(self.cluster, text, ctypes.byref(size))
             check("ClusportGetJournalStatus", code)
             return text.value
         conditions = json.loads(self.call(run).decode(errors="replace")).get("conditions", [])
