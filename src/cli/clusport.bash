@@ -139,8 +139,8 @@ _clusport() {
             if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); else choices=$(_clusport_names node); fi
             ;;
         type) if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); elif [ "$verb" = show ]; then choices=$(_clusport_types); fi ;;
-        network)
-            if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); else choices=$(_clusport_names network); fi
+        network | reader)
+            if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); else choices=$(_clusport_names "$command"); fi
             ;;
         wait)
             if [ -z "$verb" ]; then choices=$'resource\ngroup\nnode'; else choices=$(_clusport_names "$verb"); fi

@@ -47,7 +47,10 @@ static char *explain_quota(enum command_kind kind)
     case COMMAND_JOIN_GROUP_SET:
         return text_format("a set has at most %u groups", MAX_LISTED_GROUPS);
     case COMMAND_CLAIM_READER:
-        return text_format("a cluster keeps the positions of at most %u readers", MAX_READERS);
+        return text_format(
+            "a cluster keeps the positions of at most %u readers; 'clusport reader list' "
+            "shows them, and 'clusport reader forget NAME' deletes one",
+            MAX_READERS);
     default:
         return NULL;
     }

@@ -211,6 +211,22 @@ class Hooks(OneMachine):
     def once(self, *arguments):
         return "watch", "--once-per-cluster", "r", "--group", "g*", "--filter", KINDS, *arguments
 
+    def test_a_name_is_listed_until_it_is_forgotten(self):
+        hook = self.once("--timeout", "0", "--exec", "echo $CLUSPORT_NAME")
+        self.assertEqual(self.json("reader", "list")["readers"], [])
+        self.assertIn("there is no reader 'r'", self.refused(1, "reader", "forget", "r"))
+        with self.watch():
+            self.assertRegex(self.do("reader list"), rf"\nr +held +node1 +{os.getpid()} ")
+            self.assertIn("is read on node 'node1'", self.refused(1, "reader", "forget", "r"))
+        self.watch(once_per_cluster="other").close()
+        self.add("g1")
+        reader = self.reader()
+        self.assertEqual(self.json("reader", "list")["readers"][0], {**reader, "state": "free", "lag": self.revision() - reader["revision"]})
+        self.do("reader forget R")
+        self.service.restart()
+        self.assertEqual([each["name"] for each in self.json("reader", "list")["readers"]], ["other"])
+        self.assertEqual(outcome(*hook), (124, "", ""))
+
     def test_each_turn_begins_with_the_state(self):
         hook = self.once("--initial", "--batch", "--timeout", "0", "--exec",
                          'echo $CLUSPORT_TURN $(grep -c "\\"turn\\":$CLUSPORT_TURN,")')
