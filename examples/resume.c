@@ -35,11 +35,13 @@ static BOOL read_position_file(const char *path, CLUSPORT_POSITION *position)
         return FALSE;
     if (!file)
         err(1, "cannot read %s", path);
-    char revision[20];
-    if (fscanf(file, "revision %19[0-9] of %31s", revision, position->szHistory) != 2)
+    char revision[20], time[20] = "0";
+    if (fscanf(file, "revision %19[0-9] of %31s at %19[0-9]", revision, position->szHistory, time) <
+        2)
         errx(1, "%s is not a position file of this program; name a new file to start from now",
              path);
     position->ullRevision = strtoull(revision, NULL, 10);
+    position->llTime = strtoll(time, NULL, 10);
     fclose(file);
     return TRUE;
 }
@@ -61,8 +63,10 @@ static void write_position_file(const char *path, HCHANGE port, CLUSPORT_POSITIO
     if (snprintf(temporary, sizeof temporary, "%s.XXXXXX", path) >= (int)sizeof temporary)
         errx(1, "the path is too long");
     const unsigned long long revision = position.ullRevision;
+    const long long time = position.llTime;
     const int fd = mkstemp(temporary);
-    if (fd < 0 || dprintf(fd, "revision %llu of %s\n", revision, position.szHistory) < 0 ||
+    if (fd < 0 ||
+        dprintf(fd, "revision %llu of %s at %lld\n", revision, position.szHistory, time) < 0 ||
         fsync(fd) != 0 || close(fd) != 0 || rename(temporary, path) != 0)
         err(1, "cannot write %s", path);
     /* A new name survives a power cut only when its directory is synced too. */
@@ -81,11 +85,12 @@ int main(int argc, char **argv)
     if (!cluster)
         errx(1, "cannot open the cluster (error %u); is clusportd running?", GetLastError());
 
-    /* The history's name lets the port notice that the cluster was restored or replaced. */
+    /* The history and the time let the port notice a restore, a rollback or another cluster. */
     const CLUSPORT_OPTIONS options = {.cbSize = sizeof options,
                                       .fSince = has_position,
                                       .ullSince = stored.ullRevision,
-                                      .pszHistory = stored.szHistory};
+                                      .pszHistory = stored.szHistory,
+                                      .llSinceTime = stored.llTime};
     const CLUSPORT_FILTER filter = {.cbSize = sizeof filter, .pszKinds = "group.*,resource.*"};
     HCHANGE port;
     exit_on_error("ClusportCreatePort", ClusportCreatePort(cluster, &filter, 1, &options, &port));

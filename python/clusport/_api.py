@@ -94,11 +94,11 @@ class Parameters(ctypes.Structure):
 
 class Options(ctypes.Structure):
     _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p),
-                ("format", DWORD), ("reader", c_char_p), ("limit", DWORD)]
+                ("format", DWORD), ("reader", c_char_p), ("limit", DWORD), ("since_time", c_int64)]
 
 
 class Position(ctypes.Structure):
-    _fields_ = [("size", DWORD), ("revision", c_uint64), ("history", ctypes.c_char * 32)]
+    _fields_ = [("size", DWORD), ("revision", c_uint64), ("history", ctypes.c_char * 32), ("time", c_int64)]
 
 
 class IncidentFilter(ctypes.Structure):
@@ -108,7 +108,7 @@ class IncidentFilter(ctypes.Structure):
 
 class Events(ctypes.Structure):
     _fields_ = [("size", DWORD), ("count", DWORD), ("data", c_void_p), ("data_size", DWORD), ("revision", c_uint64),
-                ("history", ctypes.c_char * 32)]
+                ("history", ctypes.c_char * 32), ("time", c_int64)]
 
 
 _text = (c_wchar_p, POINTER(DWORD))  # a buffer and its size in characters

@@ -147,7 +147,7 @@ class Table(dict[str, list[Any]]):
         self.is_notice = data.startswith(b'["port.')
 
     def __missing__(self, name: str) -> list[Any]:
-        line = self._lines[_COLUMNS[name]].decode()
+        line = self._lines[_COLUMNS["time" if name == "time_ns" else name]].decode()
         cells = (_parse_with_bytes if _BYTES_KEY in line else _parse)(line)[0]
         return self.setdefault(name, list(map(_CONVERSIONS[name], cells)) if name in _CONVERSIONS else cells)
 
@@ -170,7 +170,7 @@ def position_after(event: Event) -> Optional[Position]:
     table: Table = event._table
     if event._row == table._count - 1:
         return table.end
-    return None if event.initial or not table.end else Position(event.revision, table.end.history)
+    return None if event.initial or not table.end else Position(event.revision, table.end.history, table["time_ns"][event._row])
 
 
 def kinds() -> list[str]:

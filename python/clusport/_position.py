@@ -14,22 +14,39 @@ FilePath = Union[str, "os.PathLike[str]"]
 
 _MAX_READ = 4096  # comments may come before the position
 _LINE = re.compile(rb"\+?(?:0[xX]([0-9a-fA-F]+)|([0-9]+))(?:[ \t]+([0-9a-f]{16}))?([ \t].*)?")
+_CHECK = re.compile(rb"[ \t]+([0-9]+)[ \t]+([0-9]+)(?:[ \t].*)?")  # a revision, and the time of its change
 _SAVED_LINE = re.compile(rb"[0-9][0-9a-f ]* {8}\n")  # each release has padded its line
 _ERROR_INVALID_DATA, _ERROR_SHARING_VIOLATION = 13, 32
 
 
-class Position(NamedTuple):
-    """A place among the cluster's changes. Store both fields, and continue with watch(since=Position(revision, history))."""
+class _Place(NamedTuple):
+    revision: int
+    history: str
 
-    revision: int  #: all changes up to it are delivered, or did not match
-    history: str  #: the history in which the revision counts; a restore or a new cluster begins another one
+
+class Position(_Place):
+    """A place among the cluster's changes. Store its three attributes, and continue with
+    watch(since=Position(revision, history, time_ns)). As a tuple it has only the first two.
+
+    revision  all changes up to it are delivered, or did not match
+    history   the history in which the revision counts; a restore or a new cluster begins another one
+    time_ns   the time of that change, or 0. With it a watch notices that the cluster was rolled back,
+              even if new changes have reached the revision again
+    """
+
+    time_ns = 0
+
+    def __new__(cls, revision: int, history: str, time_ns: int = 0) -> "Position":
+        self = tuple.__new__(cls, (revision, history))
+        self.time_ns = time_ns
+        return self
 
 
 Position.__module__ = "clusport"  # pickles hold this name
 
 
 def _parse(data: bytes) -> Optional[Position]:
-    """Reads a revision, and perhaps a history. A comment without '#' may follow, in that line and
+    """Reads a revision, and perhaps a history and a check. A comment without '#' may follow, in that line and
     below it. A list has more lines with only a number, and a log has more lines like its first."""
     saved = _SAVED_LINE.match(data)
     if saved:  # after it comes the rest of what it has overwritten
@@ -45,7 +62,9 @@ def _parse(data: bytes) -> Optional[Position]:
     if any(found[4] or not later[4] for later in map(_LINE.fullmatch, lines) if later):
         return None
     revision = int(found[1], 16) if found[1] else int(found[2])
-    return Position(revision, (found[3] or b"").decode()) if revision < 1 << 64 else None
+    check = _CHECK.fullmatch(found[4] or b"") if found[3] else None
+    time_ns = int(check[2]) if check and int(check[1]) == revision and int(check[2]) < 1 << 63 else 0
+    return Position(revision, (found[3] or b"").decode(), time_ns) if revision < 1 << 64 else None
 
 
 def identify(fd: int) -> Optional[tuple[int, int]]:
@@ -88,7 +107,7 @@ class PositionFile:
     def save(self, position: Optional[Position], only_skips: bool) -> None:
         """A position that only skips events merely shortens the next start, so a failure to save it
         has no effect, unless the file has no position yet."""
-        if position is None or position == self._saved:
+        if position is None or (self._saved and position == self._saved and position.time_ns in (0, self._saved.time_ns)):
             return
         try:
             self._write(position)
@@ -97,7 +116,8 @@ class PositionFile:
                 raise
 
     def _write(self, position: Position) -> None:
-        line = f"{position.revision:<20} {position.history:<31}\n".encode()
+        check = f"{position.revision} {position.time_ns}" if position.history and position.time_ns > 0 else ""
+        line = f"{position.revision:<20} {position.history:<16} {check:<48}\n".encode()
         if os.pwrite(self._fd, line, 0) != len(line):
             raise Error(f"cannot write the whole position to '{self._path}'")
         if not self._saved:  # if a power cut lost the new file, the next start would skip events

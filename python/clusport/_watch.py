@@ -56,6 +56,7 @@ _QUICK_TIME = 0.005  # seconds for which fetched events are returned without a l
 _LONGEST_WAIT = 86400  # seconds; poll() takes no more than 24 days
 
 _Answer = POINTER(_api.Events)
+_EVENTS_SIZE = sizeof(_api.Events)  # an older library has a shorter struct
 _new_tuple: Any = tuple.__new__  # Position() costs as much as a call to the library
 _watches: weakref.WeakSet[Watch] = weakref.WeakSet()
 
@@ -121,13 +122,14 @@ class Watch(Iterator[Event]):
     def _open(self, cluster: _cluster.Cluster, filter: str, selection: Any,
               since: Union[Position, int, None], initial: bool) -> None:
         revision, history = since if isinstance(since, (tuple, list)) else (since or 0, "")  # JSON makes a Position a list
+        time_ns = since.time_ns if isinstance(since, Position) else 0
         if not 0 <= revision < 1 << 64:
             raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER, f"{revision} is not a revision")
         check_string(filter)
         check_string(history)
         kinds, further = self._describe_port(filter)
         options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=bool(initial),
-                               history=history.encode(), format=_api.FORMAT_COLUMNS, **further)
+                               history=history.encode(), since_time=time_ns, format=_api.FORMAT_COLUMNS, **further)
         self._port = create_port(cluster._handle, [(kinds.encode(), None, 0, selection)], options,
                                  f"cannot watch '{filter}'")
         _api.log_warning(f"watch '{filter}'")
@@ -153,7 +155,7 @@ class Watch(Iterator[Event]):
     def _read_position(self) -> Optional[Position]:
         now = _api.Position(size=sizeof(_api.Position))
         if lib.ClusportGetPosition(self._port, byref(now)) == 0:
-            self._port_position = Position(now.revision, now.history.decode())
+            self._port_position = Position(now.revision, now.history.decode(), now.time)
         return self._port_position
 
     def save(self) -> None:
@@ -254,7 +256,8 @@ class Watch(Iterator[Event]):
                 return False
         found = answer[0]
         if history := found.history:
-            self._port_position = _new_tuple(Position, (found.revision, history.decode()))
+            self._port_position = position = _new_tuple(Position, (found.revision, history.decode()))
+            position.time_ns = found.time if found.size >= _EVENTS_SIZE else 0
         table = Table(string_at(found.data, found.data_size), found.count,
                       self._port_position if self._asked else self.position)
         self._last_fetch = monotonic()

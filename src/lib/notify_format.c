@@ -242,6 +242,7 @@ DWORD WINAPI ClusportGetEvents(HCHANGE hPort, DWORD dwMilliseconds, DWORD dwMaxC
     events.dwCount = fill_batch_locked(p, &n, dwMaxCount, &b);
     if (notify_port_position_locked(p, &revision)) {
         events.ullRevision = revision;
+        events.llTime = port_reader_recall_time(&p->reader, revision);
         snprintf(events.szHistory, sizeof(events.szHistory), "%s",
                  notify_rollback_history_locked(p));
     }

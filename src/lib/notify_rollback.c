@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify_port.h"
 #include "lib/session_internal.h"
@@ -12,29 +13,12 @@
  * A node that only lags gets that very change, at the latest with a sync. If the node gets another
  * change with that revision, or still has none after a sync, the port reports a loss.
  *
+ * The time of a change tells it from another one. A stored position has it too. If the feed has
+ * passed that revision and lacks the change, as a new copy does, the journal decides.
+ *
  * A node that has lost its journal lags as far as a node can. Its empty journal has a name of its
  * own, until it copies the cluster's. So a name counts only when the journal has a change, and
  * until then the port's reader is paused. */
-
-/* Returns 0 if the feed does not have the change. */
-static int64_t read_change_time(const struct feed *feed, uint64_t revision)
-{
-    _cleanup_(buffer_fini) struct buffer chunk = {0};
-    struct feed_cursor cursor;
-    struct change c;
-    if (feed_seek(feed, revision, &cursor) < 0)
-        return 0;
-    if (feed_read(feed, &cursor, NULL, CHANGE_HEAD_SIZE, &chunk) != FEED_RECORD)
-        return 0;
-    for (size_t at = 0, size; chunk.size - at >= CHANGE_ALIGNMENT; at += size) {
-        size = change_size(chunk.data + at);
-        if (size == 0 || size > chunk.size - at || change_decode(chunk.data + at, size, &c) < 0)
-            return 0;
-        if (c.revision == revision)
-            return c.time_ns;
-    }
-    return 0;
-}
 
 static void report_rollback_locked(struct notify_port *p)
 {
@@ -45,7 +29,22 @@ static void report_rollback_locked(struct notify_port *p)
     p->doubt = (struct notify_doubt){0};
 }
 
-/* Ends the doubt if the feed has reached its revision. */
+/* Ends the doubt. `time_ns` is that of the node's change with its revision, or 0 if that is gone. */
+static void end_doubt_locked(struct notify_port *p, int64_t time_ns)
+{
+    if (time_ns != 0 && time_ns != p->doubt.time_ns)
+        report_rollback_locked(p);
+    else
+        p->doubt = (struct notify_doubt){0};
+}
+
+static bool has_reached_doubt_locked(const struct notify_port *p)
+{
+    return p->doubt.revision > 0 && !p->reader.is_paused &&
+           feed_head_revision(p->reader.feed) >= p->doubt.revision;
+}
+
+/* Ends the doubt if the feed has reached its revision, unless that needs the journal. */
 static void compare_doubted_change_locked(struct notify_port *p)
 {
     if (p->reader.is_paused && feed_head_revision(p->reader.feed) > 0) {
@@ -53,14 +52,52 @@ static void compare_doubted_change_locked(struct notify_port *p)
             report_rollback_locked(p);
         p->reader.is_paused = false;
     }
-    const struct notify_doubt d = p->doubt;
-    if (d.revision == 0 || p->reader.is_paused || feed_head_revision(p->reader.feed) < d.revision)
+    if (!has_reached_doubt_locked(p))
         return;
-    const int64_t time_ns = d.time_ns ? read_change_time(p->reader.feed, d.revision) : 0;
-    if (time_ns != 0 && time_ns != d.time_ns)
-        report_rollback_locked(p);
-    else
-        p->doubt = (struct notify_doubt){0};
+    const struct notify_doubt d = p->doubt;
+    const int64_t time_ns = d.time_ns ? port_reader_time_in_feed(&p->reader, d.revision) : 0;
+    if (time_ns != 0 || d.time_ns == 0)
+        end_doubt_locked(p, time_ns);
+}
+
+/* Reads the time of a change from the journal of the port's connection; it is 0 if the change is no
+ * longer stored. It releases the lock in the meantime. Returns a Win32 code. */
+static uint32_t read_stored_time_locked(struct notify_port *p, struct session *s, uint64_t revision,
+                                        int64_t *ret)
+{
+    const uint64_t generation = p->generation;
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_ReadJournal a = {.from = (int64_t)revision, .max_bytes = 1};
+    uint32_t error = ERR_RPC_S_SERVER_UNAVAILABLE;
+    pthread_mutex_unlock(&p->lock);
+    struct rpc_client *client = session_present_client(s);
+    if (client && session_generation(s) == generation)
+        error = rpc_client_call(client, &rpc_private, &private_op_ReadJournal, &a, &arena);
+    session_client_unrefp(&client);
+    pthread_mutex_lock(&p->lock);
+    if (p->state != NOTIFY_BOUND || p->generation != generation)
+        return ERR_RPC_S_SERVER_UNAVAILABLE;
+    if (error != 0 || a.result != 0)
+        return error ?: a.result;
+    *ret = port_find_change_time(&(struct buffer){.data = a.changes.data, .size = a.changes.size},
+                                 0, revision);
+    return 0;
+}
+
+/* Works like compare_doubted_change_locked(), but asks the journal if necessary. It then releases
+ * the lock in the meantime. Returns a Win32 code. */
+static uint32_t compare_stored_change_locked(struct notify_port *p, struct session *s)
+{
+    const bool has_reached = has_reached_doubt_locked(p);
+    compare_doubted_change_locked(p);
+    const uint64_t revision = p->doubt.revision;
+    int64_t time_ns;
+    if (!has_reached || revision == 0)
+        return 0;
+    const uint32_t error = read_stored_time_locked(p, s, revision, &time_ns);
+    if (error == 0 && p->doubt.revision == revision)
+        end_doubt_locked(p, time_ns);
+    return error;
 }
 
 bool notify_rollback_has_doubt_locked(const struct notify_port *p)
@@ -76,14 +113,14 @@ static bool is_in_doubt_locked(const struct notify_port *p, const struct session
 }
 
 /* Marks the doubts that the next sync decides. Returns whether there are any. */
-static bool mark_doubts(const struct session *s, uint64_t generation)
+static bool mark_doubts(struct session *s, uint64_t generation)
 {
     bool has_any = false;
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (is_in_doubt_locked(p, s, generation)) {
             p->doubt.is_asked = true;
-            compare_doubted_change_locked(p);
+            compare_stored_change_locked(p, s); /* after a failure the doubt stays */
             if (notify_rollback_has_doubt_locked(p))
                 has_any = true;
             else
@@ -151,7 +188,45 @@ void notify_rollback_note_locked(struct notify_port *p)
     if (p->doubt.revision > 0)
         return;
     p->doubt.revision = MAX(port_reader_end(&p->reader), p->port->revision) - 1;
-    p->doubt.time_ns = read_change_time(p->reader.feed, p->doubt.revision);
+    p->doubt.time_ns = port_reader_recall_time(&p->reader, p->doubt.revision);
+}
+
+static uint32_t check_first_position_locked(struct notify_port *p, struct session *s,
+                                            struct change_stamp given)
+{
+    p->reader.known = given;
+    if (p->doubt.revision == 0)
+        p->doubt.restart = port_reader_end(&p->reader);
+    p->doubt.revision = given.revision;
+    p->doubt.time_ns = given.time_ns;
+    const uint32_t error = compare_stored_change_locked(p, s);
+    return error || !notify_rollback_has_doubt_locked(p) ? error
+                                                         : notify_session_check_ports(p->session);
+}
+
+/* A copy of the feed begins after the position. If this fails, the position only lacks its time. */
+static void learn_first_position_locked(struct notify_port *p, struct session *s, uint64_t revision)
+{
+    int64_t time_ns;
+    if (port_reader_recall_time(&p->reader, revision) == 0 &&
+        read_stored_time_locked(p, s, revision, &time_ns) == 0 && time_ns != 0)
+        p->reader.known = (struct change_stamp){revision, time_ns};
+}
+
+uint32_t notify_rollback_begin(struct notify_port *p, struct session *s, int64_t time_ns)
+{
+    const bool has_copy = session_copies_feed(s);
+    uint32_t error = 0;
+    pthread_mutex_lock(&p->lock);
+    const bool has_position = p->state == NOTIFY_BOUND && !p->port->new_history &&
+                              !p->awaits_snapshot && p->port->revision > 1;
+    const uint64_t revision = has_position ? p->port->revision - 1 : 0;
+    if (has_position && time_ns != 0)
+        error = check_first_position_locked(p, s, (struct change_stamp){revision, time_ns});
+    else if (has_position && has_copy && !notify_rollback_has_doubt_locked(p))
+        learn_first_position_locked(p, s, revision);
+    pthread_mutex_unlock(&p->lock);
+    return error;
 }
 
 uint32_t notify_rollback_check_locked(struct notify_port *p, uint64_t restart)

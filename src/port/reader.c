@@ -44,6 +44,7 @@ static bool port_reader_find_in_chunk(struct port_reader *r, uint64_t from, cons
             return true;
         }
         r->at += size;
+        r->passed = (struct change_stamp){revision, change_peek_time(record)};
         r->next = MAX(r->next, revision + 1);
         r->continuation = change_peek_last(record) ? 0 : revision + 1;
     }
@@ -237,6 +238,43 @@ uint64_t port_reader_end(const struct port_reader *r)
     return MAX(feed_head_revision(r->feed) + 1, r->expected);
 }
 
+int64_t port_find_change_time(const struct buffer *records, size_t at, uint64_t revision)
+{
+    for (size_t size; records->size - at >= CHANGE_ALIGNMENT; at += size) {
+        const uint8_t *record = records->data + at;
+        size = change_size(record);
+        if (size == 0 || size > records->size - at || change_peek_revision(record) > revision)
+            break;
+        if (change_peek_revision(record) == revision)
+            return change_peek_time(record);
+    }
+    return 0;
+}
+
+int64_t port_reader_time_in_feed(const struct port_reader *r, uint64_t revision)
+{
+    _cleanup_(buffer_fini) struct buffer chunk = {0};
+    struct feed_cursor cursor;
+    if (revision == 0 || feed_seek(r->feed, revision, &cursor) < 0 ||
+        feed_read(r->feed, &cursor, NULL, CHANGE_HEAD_SIZE, &chunk) != FEED_RECORD)
+        return 0;
+    return port_find_change_time(&chunk, 0, revision);
+}
+
+int64_t port_reader_recall_time(struct port_reader *r, uint64_t revision)
+{
+    if (r->known.revision == revision)
+        return r->known.time_ns;
+    int64_t time_ns = r->passed.revision == revision
+                          ? r->passed.time_ns
+                          : port_find_change_time(&r->records, r->at, revision);
+    if (time_ns == 0 && !r->is_paused)
+        time_ns = port_reader_time_in_feed(r, revision);
+    if (time_ns != 0)
+        r->known = (struct change_stamp){revision, time_ns};
+    return time_ns;
+}
+
 void port_reader_set_feed(struct port_reader *r, struct feed *feed)
 {
     r->expected = port_reader_end(r);
@@ -253,4 +291,5 @@ void port_reader_begin_history(struct port_reader *r, struct feed *feed)
     port_reader_set_feed(r, feed);
     r->expected = 0;
     r->is_paused = false;
+    r->passed = r->known = (struct change_stamp){};
 }

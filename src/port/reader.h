@@ -11,6 +11,12 @@
 
 enum port_fetch { FETCH_NONE, FETCH_ASKED, FETCH_HELD, FETCH_FAILED };
 
+/* A change's time tells it from another one with its revision, as after a rollback. */
+struct change_stamp {
+    uint64_t revision;
+    int64_t time_ns;
+};
+
 struct port_reader {
     struct port_source source;
     struct feed *feed; /* the reader holds a reference */
@@ -33,6 +39,9 @@ struct port_reader {
     /* These are the feed's values at the last port_reader_has_regained_quorum(). */
     uint32_t quorum_losses;
     bool lacks_quorum;
+    /* The reader remembers two changes of its history, which the feed may not have: the last one
+     * that it has examined, and the last one whose time the owner has asked for or has set. */
+    struct change_stamp passed, known;
 
     /* The chunk has copied records with consecutive revisions. */
     struct buffer records;
@@ -76,5 +85,11 @@ void port_reader_begin_history(struct port_reader *r, struct feed *feed);
 bool port_reader_has_regained_quorum(struct port_reader *r);
 /* Returns the revision after the last known change. */
 uint64_t port_reader_end(const struct port_reader *r);
+/* Returns the time of the record with this revision, from the offset `at` on, or 0. */
+int64_t port_find_change_time(const struct buffer *records, size_t at, uint64_t revision);
+/* Returns the time of the feed's change with this revision, or 0 if the feed does not have it. */
+int64_t port_reader_time_in_feed(const struct port_reader *r, uint64_t revision);
+/* Returns the time of a change as the reader remembers it, or else from the feed, or 0. */
+int64_t port_reader_recall_time(struct port_reader *r, uint64_t revision);
 
 #endif

@@ -17,12 +17,16 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
 
-/* The position file has one line of fixed size: a revision and the name of its history, padded with
- * spaces. It is written in place. After a power cut it may hold an older revision; then events are
- * repeated, but none is skipped. Files of 0.2.0 have no history, nor have those that people
- * write. */
+/* The position file has one line of fixed size: a revision, the name of its history and a check,
+ * padded with spaces. It is written in place. After a power cut it may hold an older revision; then
+ * events are repeated, but none is skipped. Files of 0.2.0 have no history, nor have those that
+ * people write.
+ *
+ * The check is the revision again and the time of its change, if that is known. So it ceases to
+ * apply when somebody edits the first number. Release 1.9 takes it for a comment. */
 
-#define LINE_SIZE 53
+#define LINE_SIZE 87
+#define CHECK_SIZE 40
 #define HISTORY_DIGITS 16
 #define PADDING "        " /* each release has ended its line with at least these spaces */
 #define MAX_READ 4096      /* comments may come before the position */
@@ -32,14 +36,18 @@ static bool position_has_moved(const struct position *p, HCHANGE port, CLUSPORT_
 {
     *ret = (CLUSPORT_POSITION){.cbSize = sizeof(*ret)};
     return p->fd >= 0 && ClusportGetPosition(port, ret) == ERROR_SUCCESS &&
-           (ret->ullRevision != p->at.ullRevision || strcmp(ret->szHistory, p->at.szHistory) != 0);
+           (ret->ullRevision != p->at.ullRevision || strcmp(ret->szHistory, p->at.szHistory) != 0 ||
+            (ret->llTime > 0 && ret->llTime != p->at.llTime));
 }
 
 static int write_position_file(struct position *p, const CLUSPORT_POSITION *now)
 {
-    char line[LINE_SIZE + 1];
-    snprintf(line, sizeof(line), "%-20llu %-31s\n", (unsigned long long)now->ullRevision,
-             now->szHistory);
+    const unsigned long long revision = now->ullRevision;
+    char line[LINE_SIZE + 1], check[CHECK_SIZE + 1] = "";
+    if (*now->szHistory && now->llTime > 0)
+        snprintf(check, sizeof(check), "%llu %lld", revision, (long long)now->llTime);
+    snprintf(line, sizeof(line), "%-20llu %-*.*s %-*s" PADDING "\n", revision, HISTORY_DIGITS,
+             HISTORY_DIGITS, now->szHistory, CHECK_SIZE, check);
     const ssize_t written = pwrite(p->fd, line, LINE_SIZE, 0);
     if (written != LINE_SIZE)
         return written < 0 ? -errno : -ENOSPC;
@@ -120,7 +128,17 @@ static char *next_position_line(char **text)
 
 enum position_line { POSITION_ABSENT, POSITION_ALONE, POSITION_WITH_TEXT };
 
-/* Reads a revision, and then a history if the next word has the form of one. */
+/* Returns the time of a check for this revision, or 0 if the two words are something else. */
+static LONGLONG parse_position_check(const char *first, const char *second, uint64_t revision)
+{
+    uint64_t checked, time_ns;
+    return second && parse_unsigned(first, &checked) && checked == revision &&
+                   parse_unsigned(second, &time_ns) && time_ns <= INT64_MAX
+               ? (LONGLONG)time_ns
+               : 0;
+}
+
+/* Reads a revision, and then a history and a check if the next words have their form. */
 static enum position_line parse_position_line(char *line, CLUSPORT_POSITION *ret)
 {
     char *rest;
@@ -133,6 +151,8 @@ static enum position_line parse_position_line(char *line, CLUSPORT_POSITION *ret
         strspn(word, "0123456789abcdef") == HISTORY_DIGITS) {
         memcpy(ret->szHistory, word, HISTORY_DIGITS + 1);
         word = strtok_r(NULL, " \t", &rest);
+        if (word)
+            ret->llTime = parse_position_check(word, strtok_r(NULL, " \t", &rest), revision);
     }
     return word ? POSITION_WITH_TEXT : POSITION_ALONE;
 }
@@ -197,6 +217,7 @@ int position_open(struct cli *cli, struct position *p, const char *path, CLUSPOR
     *port = (CLUSPORT_OPTIONS){.cbSize = sizeof(*port),
                                .fSince = TRUE,
                                .ullSince = p->at.ullRevision,
-                               .pszHistory = p->at.szHistory};
+                               .pszHistory = p->at.szHistory,
+                               .llSinceTime = p->at.llTime};
     return EXIT_DONE;
 }

@@ -245,7 +245,8 @@ static void test_own_options(void **state)
         CLUSPORT_OPTIONS o = {.cbSize = size};
         const bool is_released = size == offsetof(CLUSPORT_OPTIONS, pszHistory) ||
                                  size == offsetof(CLUSPORT_OPTIONS, dwFormat) ||
-                                 size == offsetof(CLUSPORT_OPTIONS, pszReader);
+                                 size == offsetof(CLUSPORT_OPTIONS, pszReader) ||
+                                 size == offsetof(CLUSPORT_OPTIONS, llSinceTime);
         assert_int_equal(own(NULL, &o), is_released ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
     }
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info) - 1};

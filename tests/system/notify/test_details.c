@@ -107,6 +107,10 @@ static void test_a_position_belongs_to_its_history(void **state)
     assert_ok(ClusportGetPosition(port, &at));
     assert_true(at.cbSize == sizeof(at) && at.ullRevision == info.ullLastRevision);
     assert_string_equal(at.szHistory, info.szHistory);
+    CLUSPORT_POSITION old = {.cbSize = offsetof(CLUSPORT_POSITION, llTime), .llTime = 7};
+    assert_ok(ClusportGetPosition(port, &old));
+    assert_true(old.cbSize == offsetof(CLUSPORT_POSITION, llTime) && old.llTime == 7 &&
+                old.ullRevision == at.ullRevision);
     assert_true(CloseClusterNotifyPort(port));
 
     write_values(1);

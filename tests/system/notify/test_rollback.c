@@ -52,10 +52,53 @@ static void test_rolled_back(void **state)
     expect_kind(resumed, "group.added", L"Later");
 }
 
+static HCHANGE resume_at(const CLUSPORT_POSITION *at)
+{
+    CLUSPORT_OPTIONS stored = {.fSince = TRUE,
+                               .ullSince = at->ullRevision,
+                               .pszHistory = at->szHistory,
+                               .llSinceTime = at->llTime};
+    return watch_kinds("group.added", NULL, &stored);
+}
+
+static CLUSPORT_POSITION present_position(void)
+{
+    CLUSPORT_POSITION at = {.cbSize = sizeof(at)};
+    HCHANGE port = watch_kinds("group.added", NULL, NULL);
+    assert_ok(ClusportGetPosition(port, &at));
+    assert_true(CloseClusterNotifyPort(port));
+    return at;
+}
+
+/* The new changes have reached a position's revision again before it is used. */
+static void test_overtaken(void **state)
+{
+    const CLUSPORT_POSITION kept = present_position();
+    service_halt(service);
+    copy_state("state", "snapshot");
+    service_again(service);
+    make_group(L"Gone");
+    const CLUSPORT_POSITION gone = present_position();
+
+    service_halt(service);
+    service_forget(service);
+    copy_state("snapshot", "state");
+    service_again(service);
+    make_group(L"First");
+    make_group(L"Second");
+    assert_true(present_position().ullRevision > gone.ullRevision);
+    HCHANGE resumed = resume_at(&gone);
+    expect_rollback(resumed, gone.szHistory);
+    make_group(L"Later");
+    expect_kind(resumed, "group.added", L"Later");
+    expect_kind(resume_at(&kept), "group.added", L"First");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         OWN_CLUSTER_TEST(test_rolled_back, cluster_setup),
+        OWN_CLUSTER_TEST(test_overtaken, cluster_setup),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

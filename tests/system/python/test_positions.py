@@ -187,6 +187,97 @@ class Positions(OneMachine):
         self.assertEqual(self.resume(), ["c"])
 
 
+class Rollback(OneMachine):
+    """The state directory is put back from files, and new changes overtake the lost ones."""
+
+    def setUp(self):
+        super().setUp()
+        self.far = f"{self.service.folder}/far"
+        self.forwarder = self.forward(self.far, self.service)
+
+    def keep_files(self):
+        self.service.stop()
+        shutil.copytree(self.service.state, self.backup, dirs_exist_ok=True)
+        self.service.start()
+
+    def roll_back(self):
+        self.service.stop()
+        shutil.rmtree(self.service.state)
+        shutil.copytree(self.backup, self.service.state)
+        self.service.start()
+        self.add(*(f"new{i}" for i in range(5)))
+
+    def test_each_position_after_the_copy_shows_the_loss(self):
+        with clusport.watch() as events:
+            kept = events.position
+        self.keep_files()
+        lost = []
+        for socket in self.service.socket, self.far:
+            with clusport.watch("group.added", socket=socket) as events, clusport.watch("node.added", socket=socket) as idle:
+                self.add(f"old{len(lost)}")
+                self.assertTrue(events.next(LIMIT))
+                lost.append(events.position)
+                until(lambda: not idle.next(0) and idle.position.revision == self.revision())
+                lost.append(idle.position)
+            for initial in False, True:
+                with clusport.watch("group.added", socket=socket, initial=initial, timeout=0) as events:
+                    list(events)
+                    lost.append(events.position)
+        with clusport.watch(since=lost[0], timeout=0) as events:
+            lost += [events.position for _ in events]
+        for position in lost:
+            self.assertNotIn("port.lost", stored(since=position, socket=self.far))
+        self.roll_back()
+        self.assertGreater(self.revision(), max(lost).revision)
+        for socket in self.service.socket, self.far:
+            self.assertEqual(stored(since=kept, socket=socket), [f"new{i}" for i in range(5)])
+            for position in lost:
+                self.assertEqual(stored(since=clusport.Position(*position, position.time_ns), socket=socket), ["port.lost"], position)
+
+    def test_python_and_the_command_line_share_the_check(self):
+        self.keep_files()
+        self.add("old")
+        files = []
+        for resume in self.resume, self.resume_by_command:
+            self.file.unlink(missing_ok=True)
+            resume()
+            files.append(self.file.read_text())
+        self.assertEqual(*files)
+        self.roll_back()
+        revision, history, *check = files[0].split()
+        for resume in self.resume, self.resume_by_command:
+            self.file.write_text(files[0])
+            self.assertEqual((len(resume()), resume()), (1, []))
+            # One is of release 1.9. In the other, somebody has edited the revision.
+            for text in f"{revision:<20} {history:<31}\n", files[0].replace(revision, str(int(revision) - 1), 1):
+                self.file.write_text(text)
+                self.assertEqual(resume()[-2:], ["new3", "new4"])
+        self.file.write_text(files[0])
+        self.assertIn("port.lost", run("watch", "--position", self.file, "--timeout", "0", "--format", "json").stdout)
+
+    def test_a_watch_that_was_cut_off_meanwhile(self):
+        self.keep_files()
+        self.add("old")
+        with clusport.watch("group.added", socket=self.far) as events:
+            self.forwarder.kill()
+            self.forwarder.wait()
+            self.roll_back()
+            os.unlink(self.far)
+            self.forward(self.far, self.service)
+            while events.next(LIMIT).kind != "port.lost":
+                pass
+            self.add("last")
+            self.assertEqual(next(event.name for event in events if event.revision), "last")
+
+    def test_a_named_reader_goes_back_too_and_misses_nothing(self):
+        self.assertEqual(stored(once_per_cluster="r"), [])
+        self.keep_files()
+        self.add("old")
+        self.assertEqual(stored(once_per_cluster="r"), ["old"])
+        self.roll_back()
+        self.assertEqual(stored(once_per_cluster="r"), [f"new{i}" for i in range(5)])
+
+
 class Restore(OneMachine):
     def test_each_replaced_revision_shows_the_loss(self):
         with clusport.watch() as events:
