@@ -9,6 +9,8 @@ import socket
 import subprocess
 import sys
 import threading
+import uuid
+from collections.abc import Callable
 
 from commands import CliTest, open_url
 from harness import LIMIT, main
@@ -52,6 +54,37 @@ class Relay:
                 target.sendall(data[sent:])
                 for descriptor in descriptors:
                     os.close(descriptor)
+
+
+class BusyRelay(Relay):
+    """Is like a slow link to a busy cluster: a change comes before each request arrives. No descriptor gets through."""
+
+    def __init__(self, service: str, change: Callable[[], object]) -> None:
+        self.change = change
+        super().__init__(service)
+
+    def copy(self, source: socket.socket, target: socket.socket, is_answer: bool) -> None:
+        with source, contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                if not is_answer:
+                    self.change()
+                target.sendall(data)
+            target.shutdown(socket.SHUT_WR)
+
+
+class SlowLink(CliTest):
+    def test_a_call_without_time_gets_the_whole_snapshot(self) -> None:
+        service = self.new_service()
+        service.start()
+        self.do("group create web", "resource create app --group web --type ocf:heartbeat:Dummy")
+        far = BusyRelay(service.socket, lambda: service.run("registry", "set", "Key", "value", str(uuid.uuid4()))).path
+        for options in "--filter group.state", "--filter cluster.*,resource.state", "--filter resource.state --group web":
+            command = "watch", "--initial", "--timeout", "0", *options.split()
+            with self.subTest(options):
+                self.assertEqual(*([(event["kind"], event["name"]) for event in self.lines(*way, *command)]
+                                   for way in ((), ("--socket", far))))
+        code = f"import clusport; print(*(e.name for e in clusport.watch('resource.state', initial=True, timeout=0, socket={far!r})))"
+        self.assertEqual(subprocess.check_output([sys.executable, "-c", code], text=True, timeout=LIMIT), "app\n")
 
 
 class Snapshots(CliTest):
