@@ -126,6 +126,7 @@ if has_adapter
     'request/step.c',
     'request/upkeep.c',
     'watch/cause_watch.c',
+    'watch/fence_query.c',
     'watch/fencing_proof.c',
     'watch/heartbeat.c',
     'watch/idle_watch.c',

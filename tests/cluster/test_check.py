@@ -278,6 +278,14 @@ class ThreeNodes(Losses):
         self.addCleanup(self.shell, "node2", setting.format("pcmk_host_check", "none"))
         self.compare({"app": {"fencing"}}, "failed")
 
+    def test_fence_device_reports_no_hosts(self):
+        self.create_all(dummy("app"), on_node1=["app"])
+        setting = "crm_resource --resource fencing --set-parameter {} --parameter-value {}"
+        self.shell("node1", setting.format("pcmk_list_action", "monitor") + " && " + setting.format("pcmk_host_check", "dynamic-list"))
+        self.addCleanup(self.shell, "node2", setting.format("pcmk_host_check", "none"))
+        until(lambda: "does not report node1 as one of its hosts" in self.attempt("node1", "check").stdout)
+        self.compare({"app": {"fencing"}}, "failed")
+
     def test_fencing_is_off(self):
         self.create_all(dummy("app"), at("app", "node2"), on_node1=["app"])
         self.set_option("node1", "stonith-enabled", "false")

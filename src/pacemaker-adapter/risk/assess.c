@@ -55,12 +55,13 @@ struct assessment {
 /* The outcome of the loss of one node. */
 struct outcome {
     const struct cib_node *lost;
-    struct risk_view view; /* the copy after its last transition */
-    struct risk_view best; /* the same after the agents' best decisions; empty without `doubts` */
-    json_t *doubts;        /* reasons that name these decisions */
-    char *no_quorum;       /* why quorum is lost, or NULL */
-    json_t *no_fencing;    /* why the fencing that the scheduler waits for would fail */
-    json_t *displaced;     /* names of the groups on other nodes that stop */
+    struct risk_view view;  /* the copy after its last transition */
+    struct risk_view best;  /* the same after the agents' best decisions; empty without `doubts` */
+    json_t *doubts;         /* reasons that name these decisions */
+    char *no_quorum;        /* why quorum is lost, or NULL */
+    json_t *no_fencing;     /* why the fencing that the scheduler waits for would fail */
+    json_t *unsure_fencing; /* why it is unknown whether that fencing would work */
+    json_t *displaced;      /* names of the groups on other nodes that stop */
 };
 
 #define GROUPS_FOREACH(g, a)                                                                       \
@@ -210,7 +211,7 @@ static void check_fencing(const struct assessment *a, struct outcome *o)
     for (const struct cib_node *n = s->nodes; s->fencing && n < s->nodes + s->node_count; n++) {
         if (n->kind == CIB_NODE_GUEST || (n != o->lost && !n->unclean))
             continue;
-        if (devices_can_fence(&a->view, n, o->lost, o->no_fencing) && n->unclean)
+        if (devices_can_fence(&a->view, n, o->lost, o->no_fencing, o->unsure_fencing) && n->unclean)
             add_failed_fencing(a, n, o->no_fencing);
     }
 }
@@ -328,7 +329,12 @@ static void judge_group(const struct assessment *a, const struct outcome *o,
      * risk. */
     const struct cib_node *next =
         summary ? NULL : risk_find_successor(after->state, o->lost, g->members->pdata[0]);
-    if (next && after == &o->best) {
+    if (next && json_array_size(o->unsure_fencing) > 0 && waits_for_fencing(a, g)) {
+        if (json_array_extend(reasons, o->unsure_fencing) < 0)
+            abort();
+        fate = FATE_UNKNOWN;
+        summary = g_strdup("fencing may fail");
+    } else if (next && after == &o->best) {
         if (json_array_extend(reasons, o->doubts) < 0)
             abort();
         fate = FATE_UNKNOWN;
@@ -402,18 +408,21 @@ static void judge_loss(const struct assessment *a, const struct outcome *o)
     if (!has_groups && json_array_size(o->no_fencing) > 0)
         reason_add(a->warnings, (struct risk_reason){.kind = "fencing", .subject = o->lost->name},
                    "%s", json_text_field(json_array_get(o->no_fencing, 0), "text"));
+    for (size_t i = 0; i < json_array_size(o->unsure_fencing); i++)
+        reason_append(a->warnings, json_array_get(o->unsure_fencing, i));
 }
 
 static bool assess_loss(const struct assessment *a, const xmlNode *base, const struct cib_node *n)
 {
     json_auto_t *doubts = json_must(json_array()), *no_fencing = json_must(json_array()),
-                *displaced = json_must(json_array());
+                *unsure_fencing = json_must(json_array()), *displaced = json_must(json_array());
     const uint32_t id = n->kind == CIB_NODE_MEMBER ? (uint32_t)cib_number(n->id, 0) : 0;
     g_autofree char *no_quorum = a->q->votes ? votes_explain_loss(a->q->votes, id) : NULL;
     struct outcome o = {.lost = n,
                         .doubts = doubts,
                         .no_quorum = no_quorum,
                         .no_fencing = no_fencing,
+                        .unsure_fencing = unsure_fencing,
                         .displaced = displaced};
     check_fencing(a, &o);
     const bool is_known = simulate_loss(a, base, &o);
@@ -652,6 +661,7 @@ json_t *risk_assess(const struct risk_question *q)
     const struct risk_view view = {.state = s,
                                    .cib = q->snapshot->tree,
                                    .memory = q->memory,
+                                   .fencer_answers = q->fencer_answers,
                                    .editor = q->editor,
                                    .is_two_node = q->votes && q->votes->is_two_node};
     g_autoptr(GArray) groups = risk_groups_find(&view);

@@ -13,8 +13,9 @@
 
 struct risk_question {
     const struct cluster_snapshot *snapshot;
-    const struct votes *votes; /* NULL if unknown */
-    const json_t *memory;      /* see patches.h */
+    const struct votes *votes;    /* NULL if unknown */
+    const json_t *memory;         /* see patches.h */
+    const json_t *fencer_answers; /* see struct risk_view */
     enum risk_editor editor;
     /* Returns the next transition as scheduler_run_blocking() does. */
     struct transition *(*schedule)(const xmlDoc *cib);

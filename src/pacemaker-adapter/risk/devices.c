@@ -15,6 +15,7 @@ struct device_search {
     const struct cib_node *target, *lost;
     GArray *devices; /* struct obstacle_need */
     json_t *reasons;
+    json_t *doubts; /* NULL if a device does not count without the fencer's answer */
 };
 
 /* ---- one device ---- */
@@ -83,6 +84,56 @@ static bool is_responsible(const struct device_search *s, const struct cib_resou
            names_host(own, false, s->target->name);
 }
 
+/* Returns whether only the device's agent knows its hosts. */
+static bool is_unlisted(const struct device_search *s, const struct cib_resource *device,
+                        const struct cib_node *executor)
+{
+    const struct stock_agent *agent = find_fence_agent(device);
+    const char *check = read_device_parameter(s, device, executor, "pcmk_host_check");
+    if (agent->fence_method == FENCE_KDUMP || agent->fence_method == FENCE_WATCHDOG)
+        return false;
+    if (check)
+        return strcmp(check, "static-list") != 0 && strcmp(check, "none") != 0;
+    return !read_device_parameter(s, device, executor, "pcmk_host_list") &&
+           !read_device_parameter(s, device, executor, "pcmk_host_map") &&
+           !read_device_parameter(s, device, executor, agent->hosts_parameter);
+}
+
+static bool does_fencer_agree(const struct device_search *s, const struct cib_resource *device)
+{
+    const json_t *answer = json_object_get(s->view->fencer_answers, s->target->name),
+                 *verdict = json_object_get(answer, device->id);
+    const char *name = obstacle_resource_name(device);
+    if (!answer || json_is_true(verdict))
+        return true;
+    if (verdict) {
+        g_autofree char *remedy = g_strdup_printf(
+            "Check that the device answers 'stonith_admin --list-targets %s'. If it has other "
+            "names for the nodes, set its pcmk_host_map.",
+            shell_escaped(device->id));
+        reason_add(s->reasons, (struct risk_reason){.kind = "fencing", .remedy = remedy},
+                   "the fence device %s does not report %s as one of its hosts", name,
+                   s->target->name);
+        return false;
+    }
+    if (!s->doubts)
+        return false;
+    /* A device that the leader may not use is as good as any other, so that is only a hint. */
+    const bool is_silent = json_is_null(answer);
+    reason_add(
+        s->doubts,
+        (struct risk_reason){.kind = "fencing",
+                             .subject = device->id,
+                             .is_hint = !is_silent,
+                             .remedy = is_silent ? "Check the device, or set its pcmk_host_list or "
+                                                   "pcmk_host_map."
+                                                 : "Set its pcmk_host_list or pcmk_host_map."},
+        "it is unknown which nodes the fence device %s can fence: %s", name,
+        is_silent ? "Pacemaker's fencer has not answered"
+                  : "the node of the ClusPort leader may not use it, and so cannot ask it");
+    return true;
+}
+
 /* Returns why a device cannot fence a node that has lost its power, or NULL. */
 static const char *explain_useless_device(const struct device_search *s,
                                           const struct cib_resource *device)
@@ -133,7 +184,7 @@ static bool can_use_device(const struct device_search *s, const struct obstacle_
         reason_add_obstacle(s->reasons, s->view, r, executor, o);
         is_usable = false;
     }
-    return is_usable;
+    return is_usable && (!is_unlisted(s, r, executor) || does_fencer_agree(s, r));
 }
 
 static bool can_execute(const struct device_search *s, const struct cib_node *n)
@@ -234,11 +285,11 @@ static bool has_way_to_fence(const struct device_search *s)
 }
 
 bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
-                       const struct cib_node *lost, json_t *reasons)
+                       const struct cib_node *lost, json_t *reasons, json_t *doubts)
 {
     g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     json_auto_t *details = json_must(json_array());
-    struct device_search s = {view, target, lost, devices, details};
+    struct device_search s = {view, target, lost, devices, details, NULL};
     collect_devices(&s, cib_first(cib_first(view->cib, "configuration"), "resources"));
     /* SBD distrusts the quorum of two_node, whatever other devices there are. */
     if (view->is_two_node && target->kind == CIB_NODE_MEMBER && view->state->has_watchdog_fencing &&
@@ -250,6 +301,14 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     }
     if (has_way_to_fence(&s))
         return true;
+    json_auto_t *assumed = json_must(json_array());
+    json_array_clear(details);
+    s.doubts = assumed;
+    if (has_way_to_fence(&s)) {
+        if (json_array_extend(doubts, assumed) < 0)
+            abort();
+        return true;
+    }
     reason_add(reasons, (struct risk_reason){.kind = "fencing"},
                !has_other_member(&s)          ? "no other node is left to fence %s"
                : json_array_size(details) > 0 ? "no working fence device is left for %s"
@@ -260,6 +319,30 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     if (json_array_extend(reasons, details) < 0)
         abort();
     return false;
+}
+
+char *devices_describe_unlisted(const struct cluster_state *state, const xmlNode *cib)
+{
+    if (!state->fencing || state->node_count == 0)
+        return NULL;
+    g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    struct device_search s = {.view = &(struct risk_view){.state = state, .cib = cib},
+                              .devices = devices};
+    collect_devices(&s, cib_first(cib_first(cib, "configuration"), "resources"));
+    xmlBuffer *text = xmlBufferCreate();
+    if (!text)
+        abort();
+    NEEDS_FOREACH (device, devices) {
+        const struct cib_resource *r = &device->resource;
+        if (!r->wanted || !is_unlisted(&s, r, &state->nodes[0]))
+            continue;
+        xmlNodeDump(text, cib->doc, (xmlNode *)r->xml, 0, 0);
+        if (r->template_)
+            xmlNodeDump(text, cib->doc, (xmlNode *)r->template_, 0, 0);
+    }
+    char *all = xmlBufferLength(text) > 0 ? g_strdup((const char *)xmlBufferContent(text)) : NULL;
+    xmlBufferFree(text);
+    return all;
 }
 
 /* ---- a fence race ---- */
@@ -313,7 +396,7 @@ bool devices_can_race(const struct risk_view *view)
         return false;
     g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     json_auto_t *ignored = json_must(json_array());
-    struct device_search s = {view, &state->nodes[0], NULL, devices, ignored};
+    struct device_search s = {view, &state->nodes[0], NULL, devices, ignored, ignored};
     collect_devices(&s, cib_first(cib_first(view->cib, "configuration"), "resources"));
     const int64_t first_ms = find_fixed_delay_ms(&s, &state->nodes[1]);
     s.target = &state->nodes[1];

@@ -4,13 +4,19 @@
 
 #include "pacemaker-adapter/risk/reason.h"
 
-/* Tells from the CIB whether a node could be fenced, which the scheduler takes for granted. It asks
- * no fence agent, so a device without a list of hosts counts for all nodes. */
+/* Tells whether a node could be fenced, which the scheduler takes for granted. The CIB says that,
+ * except for an unlisted device: one whose hosts only its agent knows. There the fencer's answer
+ * counts. Where no question was asked, as for files, such a device counts for all nodes. */
 
 /* Returns whether a member other than `lost` has the devices to fence `target`. If not, it appends
- * why. */
+ * why. If it has them only by assuming an answer that the fencer did not give, that goes into
+ * `doubts`. */
 bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
-                       const struct cib_node *lost, json_t *reasons);
+                       const struct cib_node *lost, json_t *reasons, json_t *doubts);
+
+/* Returns a string that changes with the configuration of the unlisted devices, or NULL if the
+ * cluster uses none. The caller frees it. */
+char *devices_describe_unlisted(const struct cluster_state *state, const xmlNode *cib);
 
 /* Returns whether two nodes that lose their link would switch each other off at the same moment. */
 bool devices_can_race(const struct risk_view *view);

@@ -14,6 +14,15 @@
 
 #define PAUSE_PREFIX "clusapi-paused-"
 
+void reason_append(json_t *reasons, json_t *reason)
+{
+    for (size_t i = 0; i < json_array_size(reasons); i++)
+        if (json_equal(json_array_get(reasons, i), reason))
+            return;
+    if (json_array_append(reasons, reason) < 0)
+        abort();
+}
+
 void reason_add(json_t *reasons, struct risk_reason reason, const char *format, ...)
 {
     va_list args;
@@ -34,11 +43,7 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
         json_set_value(added, "hint", json_true());
     if (reason.is_caution)
         json_set_value(added, "caution", json_true());
-    for (size_t i = 0; i < json_array_size(reasons); i++)
-        if (json_equal(json_array_get(reasons, i), added))
-            return;
-    if (json_array_append(reasons, added) < 0)
-        abort();
+    reason_append(reasons, added);
 }
 
 /* ---- what is, and what would be ---- */

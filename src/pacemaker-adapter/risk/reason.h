@@ -16,6 +16,10 @@ struct risk_view {
     const struct cluster_state *state;
     const xmlNode *cib;
     const json_t *memory; /* see patches.h; may be NULL */
+    /* This maps the name of a node to what the fencer has said about it: null for no answer, or an
+     * object that says for each device of the fencer whether it can fence that node. A node that
+     * was not asked about has no entry. It may be NULL. */
+    const json_t *fencer_answers;
     enum risk_editor editor;
     bool is_two_node;             /* Corosync gives each of two nodes quorum on its own */
     const struct risk_view *real; /* the origin of a copy, or NULL */
@@ -35,6 +39,8 @@ struct risk_reason {
 
 /* Appends a reason to an array, unless it is there. */
 void reason_add(json_t *reasons, struct risk_reason reason, const char *format, ...) _printf_(3, 4);
+/* Does the same with a reason from another array. */
+void reason_append(json_t *reasons, json_t *reason);
 
 /* Returns whether a node's attribute has another value in the copy than in the real cluster. */
 bool reason_assumes_attribute(const struct risk_view *view, const struct cib_node *n,

@@ -7,6 +7,7 @@
 #include "pacemaker-adapter/risk/forecast_report.h"
 #include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/risk/patches.h"
+#include "pacemaker-adapter/watch/fence_query.h"
 #include "pacemaker-adapter/watch/risk_worker.h"
 
 /* Decides when the forecast is computed. Changes are counted, and the forecast is current if it
@@ -26,6 +27,7 @@ struct risk_watch {
     struct report_output *output;
     bool leads;
     json_t *memory;
+    struct fence_query *fence_query;
 
     uint64_t changes; /* number of the last change */
     uint64_t covered; /* number of the last change that a report covers */
@@ -123,6 +125,19 @@ static bool is_at_rest(const struct cluster_snapshot *s)
     return forecast_is_at_rest(s->state);
 }
 
+/* Returns whether a forecast that begins now is likely to last. */
+static bool is_worth_computing(const struct risk_watch *w)
+{
+    return is_at_rest(w->snapshot) && !fence_query_is_awaited(w->fence_query);
+}
+
+static void on_fencer_answered(void *watch)
+{
+    struct risk_watch *w = watch;
+    note_change(w);
+    plan_next_step(w);
+}
+
 /* ---- the worker ---- */
 
 static bool is_awaited(const struct risk_watch *w)
@@ -186,7 +201,8 @@ static void start_job(struct risk_watch *w, enum risk_task task)
         w->valid_until = s->valid_until;
         memory_merge_bans(w->memory, NULL, w->snapshot->tree);
     }
-    w->worker = risk_worker_start(task, w->snapshot, w->memory, done, on_risk_progress, w);
+    w->worker = risk_worker_start(task, w->snapshot, w->memory, fence_query_answers(w->fence_query),
+                                  done, on_risk_progress, w);
     if (!w->worker)
         done(NULL, w);
     else if (is_awaited(w))
@@ -200,11 +216,12 @@ static gboolean on_risk_timer(void *watch)
     cib_connection_update(w->connection);
     if (w->worker || !w->snapshot->state)
         return G_SOURCE_REMOVE;
+    fence_query_update(w->fence_query);
     const int64_t now = adapter_now_ms();
     if (w->covered == w->changes)
         start_job(w, w->has_failed || w->is_premature ? RISK_ASSESS : RISK_READ_VOTES);
     else if (now >= w->outdated_ms + PATIENCE_MS ||
-             (now >= w->changed_ms + QUIET_MS && is_at_rest(w->snapshot)))
+             (now >= w->changed_ms + QUIET_MS && is_worth_computing(w)))
         start_job(w, RISK_ASSESS);
     else
         plan_next_step(w);
@@ -218,9 +235,8 @@ static int64_t find_delay_ms(const struct risk_watch *w)
                   overdue = w->outdated_ms + PATIENCE_MS;
     const struct cluster_state *s = w->snapshot->state;
     if (w->covered != w->changes)
-        return MAX((now < quiet || !s || is_at_rest(w->snapshot) ? MIN(quiet, overdue) : overdue) -
-                       now,
-                   0);
+        return MAX(
+            (now < quiet || !s || is_worth_computing(w) ? MIN(quiet, overdue) : overdue) - now, 0);
     if (w->is_premature)
         return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
@@ -233,6 +249,7 @@ static void plan_next_step(struct risk_watch *w)
 {
     g_clear_handle_id(&w->timer, g_source_remove);
     if (!w->leads) {
+        fence_query_pause(w->fence_query);
         answer_waiting(w, w->waiting);
     } else if (!w->snapshot->tree) {
         cancel_job(w);
@@ -352,12 +369,14 @@ struct risk_watch *risk_watch_create(const struct cluster_snapshot *snapshot,
                              .valid_until = INT64_MAX,
                              .waiting = json_must(json_array()),
                              .job.requests = json_must(json_array())};
+    w->fence_query = fence_query_create(snapshot, connection, on_fencer_answered, w);
     return w;
 }
 
 void risk_watch_destroy(struct risk_watch *w)
 {
     risk_worker_cancel(w->worker);
+    fence_query_destroy(w->fence_query);
     g_clear_handle_id(&w->timer, g_source_remove);
     g_clear_handle_id(&w->old_data_timer, g_source_remove);
     json_decref(w->memory);

@@ -80,7 +80,7 @@ static void write_worker_progress(unsigned done, unsigned total)
 }
 
 static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *snapshot,
-                            const json_t *memory)
+                            const json_t *memory, const json_t *fencer_answers)
 {
     struct votes votes;
     const bool has_votes = corosync_read_votes(&snapshot->external, &votes);
@@ -90,6 +90,7 @@ static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *
     const struct risk_question q = {.snapshot = snapshot,
                                     .votes = has_votes ? &votes : NULL,
                                     .memory = memory,
+                                    .fencer_answers = fencer_answers,
                                     .editor = forecast_find_editor(),
                                     .progress = is_costly ? write_worker_progress : NULL,
                                     .schedule = is_costly ? schedule_and_rest : schedule_at_once};
@@ -118,7 +119,7 @@ static void on_worker_alarm(int)
 }
 
 static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, int fd)
+                                      const json_t *memory, const json_t *fencer_answers, int fd)
 {
     if (setpgid(0, 0) < 0)
         _exit(1);
@@ -131,7 +132,7 @@ static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_
     keep_only_descriptor(fd);
     adapter_fd = fd;
     FILE *out = fdopen(fd, "w");
-    const json_t *result = compute_task(task, snapshot, memory);
+    const json_t *result = compute_task(task, snapshot, memory, fencer_answers);
     _exit(!out || json_dumpf(result, out, JSON_COMPACT) < 0 || fflush(out) != 0);
 }
 
@@ -187,15 +188,16 @@ static gboolean on_worker_output(int fd, GIOCondition, void *worker)
 }
 
 struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, risk_worker_done *done,
-                                      risk_worker_progress *progress, void *context)
+                                      const json_t *memory, const json_t *fencer_answers,
+                                      risk_worker_done *done, risk_worker_progress *progress,
+                                      void *context)
 {
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
         return NULL;
     const pid_t pid = fork();
     if (pid == 0)
-        run_forked_task(task, snapshot, memory, ends[1]);
+        run_forked_task(task, snapshot, memory, fencer_answers, ends[1]);
     if (pid < 0)
         log_warning("no_forecast reason=%s", log_quote(strerror(errno)));
     close(ends[1]);

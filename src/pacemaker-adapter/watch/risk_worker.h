@@ -26,8 +26,9 @@ typedef void risk_worker_progress(int done, int total, void *context);
 /* Starts the process, and calls done() later from the main loop. Returns NULL if it cannot
  * start. */
 struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, risk_worker_done *done,
-                                      risk_worker_progress *progress, void *context);
+                                      const json_t *memory, const json_t *fencer_answers,
+                                      risk_worker_done *done, risk_worker_progress *progress,
+                                      void *context);
 /* Makes the process run at full speed, because a request waits for it. In a large cluster it
  * otherwise sleeps most of the time. */
 void risk_worker_hurry(struct risk_worker *w);

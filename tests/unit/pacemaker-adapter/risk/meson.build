@@ -4,3 +4,7 @@ test('pacemaker-risks', files('test_risks.py'), args: [meson.project_build_root(
   suite: 'plain', timeout: 300)
 test('pacemaker-risk_facts', executable('test_pacemaker_risk_facts', 'test_facts.c', dependencies: [translation_dep, cmocka_dep]),
   suite: 'unit', timeout: 60)
+test('pacemaker-fence_query',
+  executable('test_pacemaker_fence_query', 'test_fence_query.c',
+    objects: pacemaker_adapter.extract_objects('watch/fence_query.c'), dependencies: [translation_dep, cmocka_dep]),
+  suite: 'unit', timeout: 60)

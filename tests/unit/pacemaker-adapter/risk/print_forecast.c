@@ -12,9 +12,10 @@
 #include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/risk/votes.h"
 
-/* print_forecast VOTES EDITOR [MEMORY]: prints the forecast for the CIB on standard input, with the
- * names of the groups. VOTES is the output of corosync-quorumtool without a quorum device, EDITOR
- * the number of an enum risk_editor, and MEMORY the field "memory" of an earlier output. */
+/* print_forecast VOTES EDITOR [MEMORY [ANSWERS [AGENT]]]: prints the forecast for the CIB on
+ * standard input, with the names of the groups. VOTES is the output of corosync-quorumtool without
+ * a quorum device, EDITOR the number of an enum risk_editor, and MEMORY the field "memory" of an
+ * earlier output. ANSWERS are those of the fencer, and AGENT is a fence agent that only isolates. */
 
 static uint32_t read_labelled_number(const char *text, const char *label)
 {
@@ -49,12 +50,14 @@ int main(int argc, char *argv[])
                              &until));
     json_auto_t *memory = json_must(json_loads(argc > 3 ? argv[3] : "{}", 0, NULL));
     old_data_update(memory, &snapshot, time(NULL));
-    snapshot.external.isolating_agent = argc > 4 ? argv[4] : NULL;
+    json_auto_t *answers = json_must(json_loads(argc > 4 ? argv[4] : "{}", 0, NULL));
+    snapshot.external.isolating_agent = argc > 5 ? argv[5] : NULL;
     struct votes votes;
     json_auto_t *forecast =
         risk_assess(&(struct risk_question){.snapshot = &snapshot,
                                             .votes = parse_votes(argv[1], &votes) ? &votes : NULL,
                                             .memory = memory,
+                                            .fencer_answers = answers,
                                             .editor = (enum risk_editor)strtol(argv[2], NULL, 10),
                                             .schedule = scheduler_run_blocking});
     json_object_set(forecast, "memory", memory);

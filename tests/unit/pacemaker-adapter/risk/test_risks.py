@@ -68,12 +68,12 @@ def levels(*each):
     return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
 
 
-def assess(sketch, members=(1, 2, 3), editor=PCS, memory=None, isolating=()):
+def assess(sketch, members=(1, 2, 3), editor=PCS, memory=None, answers=None, isolating=()):
     cib = make_cib(parse_step(f"cib top(validate-with={SCHEMA} crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
     votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
     if TWO in sketch:
         votes = "Expected votes: 2\nQuorum: 1\nFlags: 2Node\n1 1\n2 1\n"
-    printed = subprocess.run([PROGRAM, votes, editor, json.dumps(memory or {}), *isolating],
+    printed = subprocess.run([PROGRAM, votes, editor, json.dumps(memory or {}), json.dumps(answers or {}), *isolating],
                              input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
     return json.loads(printed)
 
@@ -316,6 +316,28 @@ class Risks(unittest.TestCase):
             (FENCED + device() + levels("target-pattern=node.* devices=gone", "target-pattern=node.* devices=power"), "node2"),
         ])
         self.assertIn("no other node is left to fence node1", reasons(forecast(FENCED + device() + "node(2,3 off)")["app"]))
+
+    def test_the_fencer_knows_the_hosts_of_a_device_without_a_list(self):
+        def judge(sketch, answer):
+            found = assess(FENCED + sketch, answers={"node1": answer})
+            group, = found["groups"]
+            return group["outcome"], [each["text"] for each in group["reasons"]], [each.get("hint", False) for each in found["warnings"]]
+        refused = ["no working fence device is left for node1", "the fence device power does not report node1 as one of its hosts"]
+        unknown = "it is unknown which nodes the fence device power can fence: "
+        listed = device("plug", pcmk_host_list="node1")
+        for sketch, answer, *expected in [
+            (device(), {"power": True}, "moves", [], []),
+            (device(), {"power": False}, "stays-down", refused, []),
+            (device(pcmk_host_map="node1:vm1", pcmk_host_check="dynamic-list"), {"power": False}, "stays-down", refused, []),
+            (device(pcmk_host_check="none"), None, "moves", [], []),
+            (device() + listed, {"power": False}, "moves", [], []),
+            (device() + listed, None, "moves", [], []),
+            (device(), None, "unknown", [unknown + "Pacemaker's fencer has not answered"], [False]),
+            (device() + listed + levels("target=node1 devices=plug,power"), None, "unknown", [unknown + "Pacemaker's fencer has not answered"], [False]),
+            (device(), {}, "unknown", [unknown + "the node of the ClusPort leader may not use it, and so cannot ask it"], [True]),
+        ]:
+            with self.subTest(sketch, answer=answer):
+                self.assertEqual(list(judge(sketch, answer)), expected)
 
     def test_fencing_that_cannot_work(self):
         broken, kdump = "no working fence device is left for node1", device("dump", agent="fence_kdump")
