@@ -12,7 +12,10 @@
  * `after` is the outcome of the request. `recorded` is the journal's "replicas" as in
  * risk/old_data.h, or NULL. */
 
-/* Returns a replica in `after` that is behind, and that Pacemaker could promote in the place of
+/* Returns whether a primary runs that has neither failed nor been lost with its node. */
+bool replicas_have_living_primary(const struct cluster_state *s, const char *primitive);
+
+/* Returns a candidate in `after` that is behind, and that Pacemaker could promote in the place of
  * `primary`, or NULL. It does not matter which one Pacemaker would choose now. */
 const struct placed_resource *replicas_find_old_successor(const struct cluster_snapshot *real,
                                                           const struct placement *after,
@@ -22,8 +25,8 @@ const struct placed_resource *replicas_find_old_successor(const struct cluster_s
  * seen. */
 bool replicas_lack_last_primary(const struct cluster_snapshot *real, const struct placement *after,
                                 const struct placed_resource *started);
-/* Returns the node of the last primary if the replica `started` is recorded as behind it, and would
- * run without a primary and without that node's instance. Otherwise returns NULL. */
+/* Returns the node of the last primary if the replica `started` is recorded as behind it, is a
+ * candidate, and would run without that primary or a later one. Otherwise returns NULL. */
 const char *replicas_find_missed_primary(const struct cluster_snapshot *real,
                                          const json_t *recorded, const struct placement *after,
                                          const struct placed_resource *started);
