@@ -7,7 +7,7 @@ from ctypes import CDLL, c_void_p
 import clusport
 from commands import outcome
 from harness import BUILD, main, until
-from scripted_adapter import PacemakerTest, group, resource
+from scripted_adapter import ERROR_CAN_NOT_COMPLETE, PacemakerTest, group, resource
 
 ERROR_CLUSTER_RESOURCE_LOCKED_STATUS = 5960
 IGNORE_RESOURCE_STATUS, QUEUE_ENABLED = 1, 4
@@ -15,14 +15,17 @@ PROMOTION = {"action": "promote", "resource": "db2", "group": "pair", "from": No
              "unasked": True, "old_data": "it lags"}
 REFUSAL = ("'db2' would be promoted with old data (it lags); wait until it has caught up, or "
            "repeat the request with --accept-data-loss")
+LAG = {"resource": "db2", "old_data": "it lags"}
 DEMOTION = {"action": "demote", "resource": "db1", "group": "pair", "from": "node1", "to": None,
-            "unasked": False, "old_successor": {"resource": "db2", "old_data": "it lags"}}
+            "unasked": False, "old_successor": {**LAG, "lagging_node": "node2"}}
 START = {**PROMOTION, "action": "start", "last_primary": "node1"}
 RELOCATIONS = "node drain node1", "node evict node1", "group move web", "group move web node2"
 REPAIRS = "resource cleanup app", "group online idle", "cluster maintenance off"
 
 
 class OldData(PacemakerTest):
+    lag, is_unprobed = None, False
+
     def setUp(self) -> None:
         super().setUp()
         self.start(groups=[group("web"), group("pair"), group("idle", "Offline", wanted=False)],
@@ -60,6 +63,57 @@ class OldData(PacemakerTest):
         self.assertRegex(self.do("node drain node1 --dry-run"), "demote .* OLD DATA")
         self.assertIn("while 'db2' has old data",
                       self.refused(1, "node", "drain", "node1", "--dry-run", "--safe"))
+
+    def test_refusal_names_a_way_without_the_override(self) -> None:
+        sound = {"action": "promote", "resource": "db3", "group": "pair", "to": "node3"}
+        self.actions = [DEMOTION]
+        self.expect(False, "node drain node1", refusal="caught up, ban it from promotion, or")
+        self.actions = [DEMOTION, sound]
+        self.expect(False, "node drain node1", refusal="first run 'clusport node drain node2'")
+        spare = {**LAG, "spare_node": "node2"}
+        for self.actions in ([{**PROMOTION, **spare}],
+                             [{**DEMOTION, "old_successor": spare}, sound, {**START, **spare}]):
+            errors = self.expect(False, "node drain node1", "node drain node1 --wait",
+                                 refusal="first run 'clusport node pause node2'")
+            self.assertEqual(errors.count("may lack the latest writes"), 1)
+
+    def answer_preview(self, request: dict) -> None:
+        """The replica catches up after `self.lag` previews. One without its probe gets an error."""
+        if self.lag == 0:
+            self.actions, self.rest_of_preview = [], {}
+        elif self.lag is not None:
+            self.lag -= 1
+            self.actions, self.rest_of_preview = [DEMOTION], {"awaited": LAG}
+            if self.is_unprobed and not request.get("seeks_old_data"):
+                return self.send(report="answer", request=request["request"], reason="it lags",
+                                 code=ERROR_CLUSTER_RESOURCE_LOCKED_STATUS)
+        super().answer_preview(request)
+
+    def test_wait_begins_with_the_replica(self) -> None:
+        # An error of the adapter ends each wait as soon as the request has passed the guard.
+        self.effects = dict.fromkeys(("move", "pause"), lambda _: ERROR_CAN_NOT_COMPLETE)
+        for self.is_unprobed in False, True:
+            for line in "node drain node1 --safe", "group move web node2":
+                self.requests.clear()
+                self.lag = 1
+                _, _, errors = outcome(*line.split(), "--wait")
+                self.assertRegex(errors, "waiting.*it lags")
+                self.assertEqual((len(self.requests), "old data" in errors), (1, False), errors)
+            self.requests.clear()
+            self.lag = 2  # the first preview is the guard's
+            self.assertRaises(clusport.Error, self.cluster.groups["web"].move, wait=True)
+            self.assertEqual((len(self.requests), self.lag), (1, 0))
+
+    def test_wait_for_a_replica_ends_with_the_refusal(self) -> None:
+        self.lag, refusal = 1000, "could be promoted with old data"
+        self.assertIn("waiting for 'db2': it lags",
+                      self.expect(False, "node drain node1 --wait --timeout 100ms", refusal=refusal))
+        self.assertRaisesRegex(clusport.Error, refusal, self.cluster.groups["web"].move, wait=True,
+                               timeout=0.1)
+        self.assertNotIn("waiting", self.expect(False, "node drain node1", refusal=refusal))
+        self.effects["pause"] = lambda _: ERROR_CAN_NOT_COMPLETE
+        for option in "--accept-data-loss", "--dry-run":
+            self.assertNotIn("waiting", outcome("node", "drain", "node1", "--wait", option)[2])
 
     def test_recorded_lag_holds_up_a_start_without_the_last_primary(self) -> None:
         self.report(resources=[resource("db1", "pair", "Failed", promotable=True)])
