@@ -5,9 +5,13 @@ if builds['clusport-remote']
   install_data('clusport-remote.sysusers', rename: 'clusport-remote.conf', install_dir: prefix / 'lib/sysusers.d')
 endif
 
+generatordir = prefix / 'lib/systemd/system-generators'
+install_data('clusport-generator', install_dir: generatordir, install_mode: 'rwxr-xr-x')
+
 foreach unit : units
   configure_file(input: unit + '.in', output: unit,
-    configuration: {'bindir': prefix / get_option('bindir'), 'sbindir': prefix / get_option('sbindir')},
+    configuration: {'bindir': prefix / get_option('bindir'), 'sbindir': prefix / get_option('sbindir'),
+      'generatordir': generatordir},
     install: true, install_dir: prefix / 'lib/systemd/system')
 endforeach
 

@@ -14,7 +14,7 @@ from files import code_blocks, read, write
 from harness import BUILD, LIMIT, SOURCE, main
 
 AGENTS = "/usr/lib/ocf/resource.d/clusport"
-PLACES = ["/usr/local", "/opt", "/usr/lib/ocf", "/run/.config/systemd"]
+PLACES = ["/usr/local", "/opt", "/usr/lib/ocf", "/run/.config/systemd", "/etc/systemd/system-generators"]
 FOUND = r"""
 cc /run/program.c -o /run/program $(pkg-config --cflags --libs clusapi)
 [[ $(CLUSPORT_SOCKET=/nowhere /run/program 2>&1) = *'does clusportd run'* ]]
@@ -22,6 +22,8 @@ cd /
 /usr/bin/python3 -c 'import clusport; print(clusport.__file__)' | grep ^$PREFIX/
 man --where clusport-watch | grep ^$PREFIX/
 crm_resource --show-metadata ocf:clusport:group | grep 'resource-agent name'
+realpath -e {/etc,/usr/local/lib}/systemd/system-generators/* >/run/generators || true
+grep -x $PREFIX/lib/systemd/system-generators/clusport-generator /run/generators
 getent group clusport-admin clusport-read
 clusport-notify --help | grep WEBHOOK
 systemctl enable --now clusportd clusport-hook@none clusport-notify@webhook
@@ -73,6 +75,8 @@ class Prefixes(unittest.TestCase):
         # The systemd of a real machine searches the first folder automatically, and keeps its links in /etc.
         os.environ["SYSTEMD_UNIT_PATH"] += ":/usr/local/lib/systemd/system:/run/.config/systemd/user"
         os.makedirs("/run/.config/systemd/user")
+        os.makedirs("/etc/systemd/system-generators", exist_ok=True)
+        shell("rm -f /usr/lib/systemd/system-generators/clusport-generator")
         cls.machine = machine.Machine()
         cls.machine.boot()
 

@@ -7,6 +7,8 @@ endforeach
 
 test('service-machine', files('test_machine.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 240)
+test('service-engine_order', files('test_engine_order.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 120)
 test('service-sandbox', files('test_sandbox.py'), args: meson.project_build_root(), suite: 'plain')
 test('service-sick_disks', files('test_sick_disks.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 240)
