@@ -2,7 +2,10 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
+#include "base/json_read.h"
+#include "base/json_text.h"
 #include "base/text.h"
 #include "change/property_list.h"
 #include "change/registry_batch.h"
@@ -164,6 +167,31 @@ static uint32_t key_property_command(struct request *r, const struct key_propert
     return code ? code : key_properties_command(r, k, &values, command);
 }
 
+/* Masks the reason in the value that `clusport-notify silence` stores, as that of a request is. */
+static uint32_t mask_silence_reason(const struct request *r, struct model_command *command)
+{
+    json_auto_t *silence = NULL;
+    _cleanup_(buffer_fini) struct buffer masked = {};
+    if (command->size == 0 || strcasecmp(command->object_id, "ClusPort\\Notify") != 0 ||
+        strcasecmp(command->name, "silence") != 0)
+        return ERR_SUCCESS;
+    if (json_text_parse(command->data, command->size, NULL, &silence) == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    char *reason = request_text(r, json_text_field(silence, "reason"));
+    if (!reason)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (!secret_mask_message(reason))
+        return ERR_SUCCESS;
+    if (json_string_set(json_object_get(silence, "reason"), reason) < 0 ||
+        json_text_append(silence, &masked) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    struct rpc_bytes copy = {};
+    const uint32_t code = request_set_bytes(r, masked.data, masked.size, &copy);
+    command->data = copy.data;
+    command->size = copy.size;
+    return code;
+}
+
 OPERATION(SetValue)
 {
     _cleanup_(key_properties_fini) struct key_properties k = {0};
@@ -181,7 +209,7 @@ OPERATION(SetValue)
     command->number = a->type;
     command->data = a->data.data;
     command->size = a->data.size;
-    return ERR_SUCCESS;
+    return mask_silence_reason(r, command);
 }
 
 OPERATION(DeleteValue)

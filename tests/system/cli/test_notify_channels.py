@@ -380,6 +380,8 @@ class Silence(Notified):
         silence = self.json("status")["silence"]
         self.assertTrue(earliest <= silence["until"][:19] <= utc(5400) and silence["by"], silence)
         self.assertRegex(silence["reason"], "^new disks 😀+$")
+        self.command("silence", "1h", "--reason", 'new "disks" at https://a:Tr0ub4dor@nas, password=Tr0ub4dor')
+        self.assertEqual(self.json("status")["silence"]["reason"], 'new "disks" at https://***@nas, password=***')
         self.assertEqual(self.command("silence", "off")[0], 0)
         self.assertNotIn("silence", self.json("status"))
 
