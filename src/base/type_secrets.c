@@ -7,6 +7,7 @@
 
 #include "base/edit_distance.h"
 #include "base/json_read.h"
+#include "base/macro.h"
 #include "base/secret_name.h"
 
 /* ---- words, which may be misspelt ---- */
@@ -128,8 +129,97 @@ bool type_secrets_have(const struct map *secrets, const char *name)
     return name_is_secret(name) || map_get(secrets, name);
 }
 
-bool type_property_is_command(const json_t *property)
+/* ---- command lines ---- */
+
+/* These parameters hold a command line, free options for a program, or a connection string that is
+ * no URL. They come from the metadata of resource-agents, Pacemaker and PAF. URLs and the options
+ * of a mount or an NFS export are left out, because secret_value.h finds their passwords. */
+static const struct {
+    const char *agent, *parameters[7]; /* the last one is NULL */
+} stock_commands[] = {
+    {"ocf:heartbeat:anything", {"cmdline_options", "monitor_hook"}},
+    {"ocf:heartbeat:apache", {"options"}},
+    {"ocf:heartbeat:asterisk", {"additional_parameters"}},
+    {"ocf:heartbeat:ClusterMon", {"extra_options"}},
+    {"ocf:heartbeat:clvm", {"daemon_options"}},
+    {"ocf:heartbeat:corosync-qnetd", {"qnetd_opts"}},
+    {"ocf:heartbeat:dnsupdate", {"nsupdate_opts"}},
+    {"ocf:heartbeat:docker", {"run_opts", "run_cmd", "monitor_cmd"}},
+    {"ocf:heartbeat:dovecot", {"parameters"}},
+    {"ocf:heartbeat:eDir88", {"eDir_jvm_options"}},
+    {"ocf:heartbeat:fio", {"args"}},
+    {"ocf:heartbeat:galera", {"additional_parameters"}},
+    {"ocf:heartbeat:garbd", {"options"}},
+    {"ocf:heartbeat:gcp-ilb", {"log_cmd", "log_params", "log_end_params"}},
+    {"ocf:heartbeat:ibmmq", {"strmqm_opts", "monitor_program"}},
+    {"ocf:heartbeat:IPaddr2", {"send_arp_opts"}},
+    {"ocf:heartbeat:iSCSILogicalUnit", {"additional_parameters", "tgt_bsopts"}},
+    {"ocf:heartbeat:iSCSITarget", {"additional_parameters"}},
+    {"ocf:heartbeat:jboss", {"java_opts", "run_command", "run_opts", "shutdown_opts"}},
+    {"ocf:heartbeat:kamailio", {"extra_options"}},
+    {"ocf:heartbeat:mariadb", {"additional_parameters"}},
+    {"ocf:heartbeat:mysql", {"additional_parameters"}},
+    {"ocf:heartbeat:mysql-proxy", {"parameters"}},
+    {"ocf:heartbeat:named", {"named_options", "rndc_options", "host_options"}},
+    {"ocf:heartbeat:nfsnotify", {"notify_args"}},
+    {"ocf:heartbeat:nfsserver", {"nfsd_args"}},
+    {"ocf:heartbeat:nginx", {"options", "external_monitor30_cmd"}},
+    {"ocf:heartbeat:pgagent", {"connection_string", "options"}},
+    {"ocf:heartbeat:pgsql",
+     {"start_opt", "ctl_opt", "restore_command", "archive_cleanup_command", "recovery_end_command",
+      "primary_conninfo_opt"}},
+    {"ocf:heartbeat:pgsqlms", {"start_opts"}},
+    {"ocf:heartbeat:podman", {"run_opts", "run_cmd", "monitor_cmd"}},
+    {"ocf:heartbeat:podman-etcd", {"run_opts", "run_cmd", "run_cmd_opts", "monitor_cmd"}},
+    {"ocf:heartbeat:portblock", {"sync_script"}},
+    {"ocf:heartbeat:postfix", {"parameters"}},
+    {"ocf:heartbeat:rabbitmq-cluster", {"set_policy"}},
+    {"ocf:heartbeat:rkt", {"run_opts", "run_cmd", "monitor_cmd"}},
+    {"ocf:heartbeat:rsyslog", {"start_opts"}},
+    {"ocf:heartbeat:slapd", {"parameters"}},
+    {"ocf:heartbeat:smb-share", {"extraopt", "extraopt_list"}},
+    {"ocf:heartbeat:Squid", {"squid_opts"}},
+    {"ocf:heartbeat:squid", {"squid_opts"}},
+    {"ocf:heartbeat:syslog-ng", {"start_opts"}},
+    {"ocf:heartbeat:tomcat", {"java_opts", "tomcat_start_opts", "catalina_opts"}},
+    {"ocf:heartbeat:VirtualDomain", {"migrate_options"}},
+    {"ocf:heartbeat:ZFS", {"importargs"}},
+    {"ocf:pacemaker:ClusterMon", {"extra_options"}},
+    {"ocf:pacemaker:controld", {"args"}},
+    {"ocf:pacemaker:ping", {"options"}},
+};
+
+/* Fence agents share a library, in which a parameter has one meaning for all of them. */
+static const char *const fence_commands[] = {"ssh_options", "token_script", "exec",
+                                             "runonfail",   "runonwarn",    NULL};
+
+const char *const *type_list_stock_commands(const json_t *definition)
 {
-    return name_is_command(json_text_field(property, "name")) ||
-           name_is_command(json_text_field(property, "parameter"));
+    static const char *const none[] = {NULL};
+    const char *agent = json_text_field(definition, "agent");
+    for (size_t i = 0; i < ARRAY_SIZE(stock_commands); i++)
+        if (strcmp(stock_commands[i].agent, agent) == 0)
+            return stock_commands[i].parameters;
+    return strncmp(agent, "stonith:", strlen("stonith:")) == 0 ? fence_commands : none;
+}
+
+static bool is_command_name(const char *const *stock, const char *name)
+{
+    for (; *stock; stock++)
+        if (strcasecmp(*stock, name) == 0)
+            return true;
+    return name_is_command(name);
+}
+
+bool type_has_command(const json_t *definition, const char *name)
+{
+    const char *const *stock = type_list_stock_commands(definition);
+    const json_t *properties = json_object_get(definition, "properties");
+    for (size_t i = 0; i < json_array_size(properties); i++) {
+        const json_t *property = json_array_get(properties, i);
+        if (strcasecmp(json_text_field(property, "name"), name) == 0 &&
+            is_command_name(stock, json_text_field(property, "parameter")))
+            return true;
+    }
+    return is_command_name(stock, name);
 }

@@ -15,8 +15,12 @@
  * if out of memory. The definition may be NULL. */
 struct map *type_secrets_read(const json_t *definition);
 bool type_secrets_have(const struct map *secrets, const char *name);
-/* Returns whether an item of a definition's "properties", which may be NULL, is a command line. */
-bool type_property_is_command(const json_t *property);
+
+/* Returns whether a property or parameter is withheld like a command line: by its name, as a
+ * parameter of a stock agent, or as the property for either. The definition may be NULL. */
+bool type_has_command(const json_t *definition, const char *name);
+/* Returns such parameters of the definition's agent, followed by NULL. */
+const char *const *type_list_stock_commands(const json_t *definition);
 
 /* The check of a definition reads its words as leniently as the marks are read. */
 bool type_word_resembles(const char *written, const char *word);

@@ -107,8 +107,6 @@ static int type_read_property(struct resource_type *t, const json_t *j)
         r = property_set_dword(&t->content, name, content->value);
     if (r == 0 && choices)
         r = property_set_text(&t->content, name, choices);
-    if (r == 0 && type_property_is_command(j))
-        r = property_set_text(&t->commands, name, "");
     return r;
 }
 
@@ -131,6 +129,18 @@ static int type_read_secrets(struct resource_type *t, const json_t *j)
     int r = 0;
     for (const struct map_entry *e = map_first(names); e && r == 0; e = map_next(names, e))
         r = property_set_text(&t->secret, e->key, "");
+    return r;
+}
+
+/* A type need not declare the parameters of its agent. */
+static int type_read_commands(struct resource_type *t, const json_t *j)
+{
+    int r = 0;
+    for (const char *const *name = type_list_stock_commands(j); *name && r == 0; name++)
+        r = property_set_text(&t->commands, *name, "");
+    for (size_t i = 0; i < t->schema.count && r == 0; i++)
+        if (type_has_command(j, t->schema.items[i].name))
+            r = property_set_text(&t->commands, t->schema.items[i].name, "");
     return r;
 }
 
@@ -189,6 +199,8 @@ int resource_type_parse(struct resource_type *t, const char *json, size_t size)
         r = type_read_secrets(t, j);
     if (r == 0)
         r = type_read_properties(t, j);
+    if (r == 0)
+        r = type_read_commands(t, j);
     return r;
 }
 

@@ -4,7 +4,6 @@
 #include <strings.h>
 
 #include "base/array.h"
-#include "base/secret_name.h"
 #include "base/secret_value.h"
 #include "base/type_secrets.h"
 #include "cli/objects/group_details.h"
@@ -117,10 +116,8 @@ static char *word_present_value(const struct listed_property *p)
 
 static bool is_withheld_name(const struct compared_scope *s, const char *name)
 {
-    return !s->is_common &&
-           (type_secrets_have(s->type->secrets, name) ||
-            (s->o->group && (name_is_command(name) || type_property_is_command(find_type_property(
-                                                          s->type->definition, name)))));
+    return !s->is_common && (type_secrets_have(s->type->secrets, name) ||
+                             (s->o->group && type_has_command(s->type->definition, name)));
 }
 
 /* `old` and `new` are NULL for no value, and for the default. */

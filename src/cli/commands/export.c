@@ -39,7 +39,9 @@ struct script {
     bool has_line_feed;     /* a word uses $nl */
     json_t *alike_groups;   /* names that look like others, and so need --force */
     json_t *alike_resources;
-    json_t *secrets;                    /* "PROPERTY of 'OBJECT'" for each secret in the script */
+    json_t *secrets;       /* "PROPERTY of 'OBJECT'" for each secret in the script */
+    json_t *command_lines; /* the same for those without a recognized password */
+    bool has_withheld_value;
     struct object_settings own, common; /* of the present object */
     struct buffer pair;
 };
@@ -199,13 +201,17 @@ static void note_omission(struct script *s, const char *owner, const struct obje
 static void account_for_settings(struct script *s, const char *owner,
                                  const struct object_settings *settings)
 {
+    const bool is_reader = s->configuration.types.is_reader;
     json_auto_t *withheld = NULL;
     for (size_t i = 0; i < settings->count; i++) {
         const struct object_setting *each = &settings->items[i];
         const bool is_written = !each->omission || each->omission == OMISSION_MASKED;
-        if (is_written && (each->is_secret || each->has_password) &&
-            !s->configuration.types.is_reader)
-            json_push(s->secrets, json_sprintf("%s of '%s'", each->property.name, owner));
+        const bool is_secret = each->is_secret || each->has_password;
+        if (is_written && (is_secret || each->is_command) && !is_reader)
+            json_push(is_secret ? s->secrets : s->command_lines,
+                      json_sprintf("%s of '%s'", each->property.name, owner));
+        s->has_withheld_value |=
+            each->omission == OMISSION_WITHHELD || (each->omission == OMISSION_MASKED && is_reader);
         if (each->omission == OMISSION_WITHHELD) {
             withheld = withheld ? withheld : or_exit(json_array());
             json_push(withheld, json_string(each->property.name));
@@ -457,10 +463,20 @@ static void make_output_private(const struct cli *cli)
     const bool keeps_group = has_acl || !is_usual_group(st.st_gid);
     const mode_t mode = st.st_mode & (keeps_group ? S_IRWXU | S_IRWXG : S_IRWXU);
     if (fchmod(STDOUT_FILENO, mode) == 0)
-        cli_note(cli, "the file now has the mode %04o, because the script has secrets", mode);
+        cli_note(cli, "the file now has the mode %04o, so that other users cannot read it", mode);
     else
         cli_note(cli, "warning: all users can read the file, and its mode cannot be changed: %s",
                  strerror(errno));
+}
+
+/* Most command lines have no password, so the script itself does not call them secrets. */
+static void warn_of_command_lines(const struct script *s)
+{
+    _cleanup_free_ char *some = join_some(s->command_lines, FEW_NAMES);
+    cli_note(s->cli,
+             "warning: the script contains commands or their options: %s; check them for "
+             "passwords before you share or commit it",
+             some);
 }
 
 static void note_omitted_sets(struct cli *cli)
@@ -501,6 +517,7 @@ static void script_fini(struct script *s)
     json_decref(s->alike_groups);
     json_decref(s->alike_resources);
     json_decref(s->secrets);
+    json_decref(s->command_lines);
     object_settings_fini(&s->own);
     object_settings_fini(&s->common);
     buffer_fini(&s->pair);
@@ -515,7 +532,8 @@ static int verb_export(struct cli *cli, int argc, char **argv)
         return exit_code;
     require_utf8(argc, argv);
     char **groups = argc > 1 ? argv + 1 : NULL;
-    _cleanup_(script_fini) struct script s = {.cli = cli, .secrets = or_exit(json_array())};
+    _cleanup_(script_fini) struct script s = {
+        .cli = cli, .secrets = or_exit(json_array()), .command_lines = or_exit(json_array())};
     if (!read_exported_objects(&s, groups))
         return cli_last_error(cli, "cannot list", "groups");
     if (groups)
@@ -532,8 +550,15 @@ static int verb_export(struct cli *cli, int argc, char **argv)
         put_end_line(&s);
     if (buffer_failed(&s.commands))
         or_exit(NULL);
-    if (json_array_size(s.secrets) > 0)
+    if (json_array_size(s.command_lines) > 0)
+        warn_of_command_lines(&s);
+    if (json_array_size(s.secrets) > 0 || json_array_size(s.command_lines) > 0)
         make_output_private(cli);
+    if (s.has_withheld_value) {
+        cli_note(cli, "the script is incomplete and cannot restore these groups; export them as "
+                      "root or as a member of the administrators' group");
+        exit_code = EXIT_ERROR;
+    }
     print_script_head(&s);
     fwrite(s.commands.data, 1, s.commands.size, stdout);
     return fflush(stdout) == 0 ? exit_code : EXIT_ERROR;
@@ -548,7 +573,8 @@ const struct command command_export = {
             "the defaults; a second run sets it again and resets nothing. It starts nothing:\n"
             "owners, and whether a group runs, are comments that you can turn into commands.\n"
             "Only a complete script has the last line \"# end of cluster 'NAME'\". A warning\n"
-            "lists any secrets in it.\n"
+            "lists any secrets and command lines in it. If they are withheld from you, the\n"
+            "script lacks them and the exit status is 1.\n"
             "Groups configured with Pacemaker's own tools are skipped and listed on standard\n"
             "error.",
     .run = verb_export,

@@ -8,7 +8,6 @@
 #include <jansson.h>
 
 #include "base/array.h"
-#include "base/secret_name.h"
 #include "base/secret_value.h"
 #include "base/type_secrets.h"
 #include "cli/objects/properties.h"
@@ -158,7 +157,7 @@ static struct known_property *find_known_property(struct known_type *t, const ch
         .is_declared = is_declared,
         .usual = json_object_get(entry, "default"),
         .is_secret = type_secrets_have(t->secrets, name),
-        .is_command = name_is_command(name) || type_property_is_command(entry),
+        .is_command = t->definition && type_has_command(t->definition, name),
         .is_required = is_required_property(entry),
         .is_accepted = entry || !json_object_get(t->definition, "properties"),
         .omission = strncmp(name, "Pacemaker.", strlen("Pacemaker.")) == 0 ? OMISSION_PACEMAKER
@@ -239,9 +238,12 @@ static bool add_private_setting(struct object_settings *all, bool is_reader,
         is_reader && (known->is_secret || known->is_command) && is_empty_value(p);
     if (!is_withheld && known->omission != OMISSION_PACEMAKER && is_private_default(known, p))
         return false;
+    /* What no file can hold is not lost by being withheld. */
+    const bool is_lost = is_withheld && !known->omission && p->format != CLUSPROP_FORMAT_BINARY;
     struct object_setting *s =
-        add_setting(all, is_reader, p, is_withheld ? OMISSION_WITHHELD : known->omission);
+        add_setting(all, is_reader, p, is_lost ? OMISSION_WITHHELD : known->omission);
     s->is_secret = known->is_secret;
+    s->is_command = known->is_command;
     s->plain_name_length = known->plain_length;
     if (!s->omission && s->has_password && !s->is_secret && has_string_with(p, secret_is_masked))
         s->omission = OMISSION_MASKED;

@@ -24,6 +24,7 @@ struct object_setting {
     struct listed_property property; /* a declared one has the name as its type spells it */
     enum omission omission;
     bool is_secret;    /* by its name or its type */
+    bool is_command;   /* a resource's command line, or the like */
     bool has_password; /* in a URL, or as password=VALUE */
     /* These are the lengths of a name and a text that need no escapes within quotes, or 0. */
     size_t plain_name_length, plain_length;

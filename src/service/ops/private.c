@@ -14,7 +14,6 @@
 #include "base/macro.h"
 #include "base/release.h"
 #include "base/rfc3339.h"
-#include "base/secret_name.h"
 #include "base/text.h"
 #include "base/type_secrets.h"
 #include "engine/pacemaker/mirror.h"
@@ -383,13 +382,13 @@ static int blank_definition(json_t *definition)
         return -ENOMEM;
     json_array_foreach (json_object_get(definition, "properties"), i, item) {
         if (type_secrets_have(secrets, json_text_field(item, "name")) ||
-            type_property_is_command(item))
+            type_has_command(definition, json_text_field(item, "name")))
             json_object_del(item, "default");
         else if (mask_defined_value(json_object_get(item, "default")) < 0)
             return -ENOMEM;
     }
     json_object_foreach (json_object_get(definition, "parameters"), name, item) {
-        if (type_secrets_have(secrets, name) || name_is_command(name))
+        if (type_secrets_have(secrets, name) || type_has_command(definition, name))
             json_object_set_new(json_object_get(definition, "parameters"), name, json_string(""));
         else if (mask_defined_value(item) < 0)
             return -ENOMEM;

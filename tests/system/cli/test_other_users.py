@@ -179,10 +179,12 @@ class Output(OtherUsers):
         super().setUp()
         self.addCleanup(self.do, "group offline web --wait")
 
-    def read(self, *arguments: str) -> str:
+    def read(self, *arguments: str, codes: tuple[int, ...] = (0,)) -> str:
         """Returns both outputs of a reader's command."""
-        return subprocess.run([*AS_READER, CLUSPORT, *arguments], text=True, check=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+        result = subprocess.run([*AS_READER, CLUSPORT, *arguments], text=True,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertIn(result.returncode, codes, result.stdout)
+        return result.stdout
 
     def create(self, name: str, *values: str, kind: str = "Generic Application") -> None:
         self.done("resource", "create", name, "--group", "web", "--type", kind, "RestartAction=0",
@@ -195,7 +197,7 @@ class Output(OtherUsers):
         """Returns all that readers get, and all that root's notifier and web server pass on."""
         port = Gateway(self, *LISTEN, stderr=subprocess.DEVNULL).port
         texts = [self.read("status"), self.read("why", name), self.read("resource", "show", name),
-                 self.read("why", name, "--format", "json"), self.read("export"),
+                 self.read("why", name, "--format", "json"), self.read("export", codes=(0, 1)),
                  self.read("registry", "list", f"Resources\\{self.show(name)['id']}"),
                  self.read("registry", "list", f"Resources\\{self.show(name)['id']}\\Parameters"),
                  self.done("status", "--format", "json"), self.done("history", "--format", "json"),
@@ -289,16 +291,40 @@ class Output(OtherUsers):
         for name in "app", "plain":
             self.assertEqual([text for text in self.public_texts(name) if "Tr0ub4dor" in text], [])
             self.assertIn("Tr0ub4dor", self.done("resource", "show", name))
-        self.assertRegex(self.read("export"), "left out of 'app'.*CommandLine.*CheckCommand")
-        self.assertEqual(["\n# end" in script for script in (self.read("export"), self.done("export"))], [False, True])
+        theirs = self.read("export", codes=(1,))
+        self.assertRegex(theirs, "left out of 'app'.*CommandLine.*CheckCommand")
+        self.assertEqual(["\n# end" in script for script in (theirs, self.done("export"))], [False, True])
+
+    def test_commands_of_stock_agents(self) -> None:
+        for name, agent, *values in (
+                ("cache", "docker", "image=redis", "run_cmd=redis-server --requirepass Tr0ub4dor",
+                 "run_opts=-e DSN=shop:Tr0ub4dor@tcp(db)/shop", "monitor_cmd=redis-cli -a Tr0ub4dor ping"),
+                ("db", "pgsql", "pgdb=shop", "primary_conninfo_opt=password = Tr0ub4dor")):
+            self.create(name, *values, kind=f"ocf:heartbeat:{agent}")
+            self.assertEqual([text for text in self.public_texts(name) if "Tr0ub4dor" in text], [])
+            self.assertIn(values[0].split("=")[1], self.read("resource", "show", name))
+            self.assertEqual(self.done("resource", "show", name).count("Tr0ub4dor"), len(values) - 1)
+        self.assertIn("run_cmd", self.read("export", codes=(1,)))
+        edited = self.folder / "web.sh"
+        edited.write_text(self.done("export", "web").replace("Tr0ub4dor", "Tr0ub4dor2"))
+        self.assertNotIn("Tr0ub4dor", self.done("apply", str(edited)))
+        self.assertIn("Tr0ub4dor2", self.done("resource", "show", "cache"))
+
+    def test_an_export_fails_only_if_it_withholds_a_value(self) -> None:
+        self.create("cache", "image=redis", kind="ocf:heartbeat:docker")
+        self.done("registry", "set", f"Resources\\{self.show('cache')['id']}\\Parameters", "password=x", "1")
+        self.assertIn("'image=redis'", self.read("export"))
+        self.do("group set web Description=password=Tr0ub4dor")
+        self.assertIn("'image=redis'", self.read("export", codes=(1,)))
 
 
 class Files(OtherUsers):
-    def export(self, path: pathlib.Path, *prefix: str) -> int:
+    def export(self, path: pathlib.Path, *prefix: str, code: int = 0) -> int:
         """Returns the file's mode afterwards."""
         with open(path, "w") as file:
-            subprocess.run([*prefix, CLUSPORT, "export", "web"], stdout=file, check=True,
-                           stderr=subprocess.DEVNULL)
+            result = subprocess.run([*prefix, CLUSPORT, "export", "web"], stdout=file,
+                                    stderr=subprocess.PIPE)
+        self.assertEqual(result.returncode, code, result.stderr)
         return path.stat().st_mode & 0o777
 
     def create(self, *values: str) -> None:
@@ -306,11 +332,14 @@ class Files(OtherUsers):
                   "Generic Application", *values)
 
     def test_an_export_with_secrets_is_private(self) -> None:
-        for number, (value, mode) in enumerate((("CommandLine=git clone ssh://git@host/a", 0o644),
-                                                ("CommandLine=run redis://:Tr0ub4dor@db", 0o600),
-                                                ("Description=password=Tr0ub4dor", 0o600),
-                                                ("Environment=KEY=Tr0ub4dor", 0o600))):
-            self.create(*{"CommandLine": "CommandLine=true", value.split("=")[0]: value}.values())
+        for number, (kind, value, mode) in enumerate((
+                ("ocf:heartbeat:Dummy", "fake=ssh://git@host/a", 0o644),
+                ("ocf:heartbeat:Dummy", "fake=redis://:Tr0ub4dor@db", 0o600),
+                ("ocf:heartbeat:Dummy", "Description=password=Tr0ub4dor", 0o600),
+                ("ocf:heartbeat:mysql", "additional_parameters=-pTr0ub4dor", 0o600),
+                ("Generic Application", "CommandLine=redis-server --requirepass Tr0ub4dor", 0o600),
+                ("Generic Application", "Environment=KEY=Tr0ub4dor", 0o600))):
+            self.done("resource", "create", "app", "--group", "web", "--type", kind, "--unchecked", value)
             self.assertEqual(self.export(self.folder / f"{number}.sh"), mode, value)
             self.do("resource delete app")
 
@@ -329,7 +358,7 @@ class Files(OtherUsers):
                     "StopSignal=INT", "Description=see https://a:Tr0ub4dor@wiki")
         self.do("group set web Description=password=Tr0ub4dor")
         before, path = self.done("export", "web"), self.folder / "web.sh"
-        self.assertEqual(self.export(path, *AS_READER), 0o644)
+        self.assertEqual(self.export(path, *AS_READER, code=1), 0o644)
         self.assertRegex(path.read_text(), r"\n# .*Description=password=\*\*\*\n")
         self.assertNotIn("CommandLine", path.read_text())
         self.do("resource set app StopSignal=HUP")

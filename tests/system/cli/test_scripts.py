@@ -163,7 +163,8 @@ class Export(CliTest):
             "resource set --common 'app' 'IsAlivePollInterval=2000'",
             "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
             "resource depend --or-update 'app' 'disk'", "group depend --or-update 'web' 'db'"))])
-        self.assertEqual(run("export").stderr, "")
+        self.assertRegex(run("export").stderr, r"\A.*warning: .*commands.*: CommandLine of 'app'; .*\n\Z")
+        self.assertEqual(run("export", "db").stderr, "")
         self.done("resource", "set", "app", "Environment=KEY=hunter2")
         self.done("resource", "create", "mail", "--group", "Cluster Group", "--type", "Network Name", "--unchecked", "Password=hunter2")
         result = run("export")
@@ -171,7 +172,7 @@ class Export(CliTest):
             self.assertIn("contains secrets: Password of 'mail', Environment of 'app'", text)
             self.assertNotIn("hunter2", text)
         self.done("resource", "set", "app", "CommandLine=login --password=hunter2")
-        self.assertIn("CommandLine of 'app'", run("export").stderr)
+        self.assertRegex(run("export").stderr, "contains secrets: .*CommandLine of 'app'")
 
     def test_what_a_script_would_lose_is_named(self):
         script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\n"
