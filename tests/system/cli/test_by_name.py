@@ -208,7 +208,7 @@ class ByName(CliTest):
         node.clusport("group", "create", "web")
         node.clusport("resource", "create", "app", "--group", "web", "--type", "Generic Application", "CommandLine=sleep 9")
         export = run("--cluster", "node4", "export")
-        self.assertEqual((export.returncode, "'app'" in export.stdout, "# end" in export.stdout), (0, True, False))
+        self.assertEqual((export.returncode, "'app'" in export.stdout, "# end" in export.stdout), (1, True, False))
         self.assertRegex(export.stderr, "only administrators can read them: .*CommandLine")
 
     def test_a_watch_says_that_its_ticket_was_replaced(self):
