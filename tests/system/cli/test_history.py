@@ -178,6 +178,21 @@ class StartOrder(CliTest):
         self.await_state("online", "web", "group")
         self.assertEqual(self.json("status")["problems"], [])
 
+    def test_a_group_that_waits_for_a_failed_disk_belongs_to_its_problem(self):
+        service = self.new_service()
+        os.makedirs(f"{service.folder}/ocf/clusport", 0o755)
+        write_script(f"{service.folder}/ocf/clusport/physical-disk", "case $1 in start) exit 1;; monitor) exit 7;; esac")
+        service.options = ["--ocf-path", f"{service.folder}/ocf:/usr/lib/ocf/resource.d"]
+        service.start()
+        self.do("group create db", "group create web",
+                "resource create data --group db --type 'Physical Disk' Device=none Directory=/srv/db RestartAction=0",
+                "resource create page --group web --type ocf:heartbeat:Dummy fake=/srv/db/www", "group online db")
+        self.await_state("failed", "data")
+        self.do("group online web")
+        problem = self.json("status")["problems"][0]
+        self.assertEqual((problem["name"], {each["name"] for each in problem["affects"] if each["type"] == "group" and each["down"]}),
+                         ("db", {"db", "web"}))
+
 
 class Pacemaker(PacemakerTest):
     def report_groups(self, names, state, node):
