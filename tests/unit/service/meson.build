@@ -22,7 +22,7 @@ foreach name, it : {
   'access': {'files': ['access.c'], 'wraps': ['geteuid']},
   'account_groups': {'files': ['account_groups.c'], 'wraps': ['getpwnam_r', 'getgrouplist'], 'needs': no_memory_dep},
   'devices': {'files': ['node/disk.c', 'node/disk_probe.c', 'node/disk_signature.c',
-    'node/hardware.c', 'node/mount_table.c', 'node/timed_read.c'], 'needs': [blkid_dep, mount_dep, change_dep, no_memory_dep]},
+    'node/hardware.c', 'node/mount_table.c', 'node/timed_read.c'], 'needs': [blkid_dep, mount_dep, model_dep, no_memory_dep]},
   'shutdown': {'files': ['shutdown.c'], 'wraps': ['sd_bus_open_system', 'sd_notify'], 'needs': frozen_clock_dep},
 }
   wraps = []
