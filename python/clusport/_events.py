@@ -72,6 +72,7 @@ class Event:
     failure: Optional[Failure] = None  #: for a resource that is Failed now, unless that is unknown
     selection: Literal["", "entered", "left"] = ""  #: a rename or move has taken the object into the selection, or out of it
     turn: int = 0  #: grows with each takeover of `once_per_cluster`; 0 for "port.stale"
+    belated: bool = False  #: an interruption that was found afterwards; the events of the present state follow
 
     # The fields are properties that read this row: see _define_field().
     __slots__ = "_table", "_row", "__weakref__"

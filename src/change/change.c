@@ -103,6 +103,7 @@ int change_encode(const struct change *c, struct buffer *out)
         .detailed_kind = (uint8_t)(c->detail_size ? c->old_value.kind + 1 : 0),
         .old_number = htole32(old_value.number),
         .new_number = htole32(c->new_value.number),
+        .belated = c->belated,
     };
     const char *texts[RECORD_TEXT_COUNT];
     size_t lengths[RECORD_TEXT_COUNT];
@@ -196,6 +197,7 @@ int change_decode(const void *data, size_t size, struct change *ret)
         .kind = kind_of_head(h.kind, h.newer_kind),
         .last = h.flags & RECORD_LAST,
         .initial = h.flags & RECORD_INITIAL,
+        .belated = h.belated != 0,
         .object_id = texts[RECORD_TEXT_OBJECT_ID],
         .parent_id = texts[RECORD_TEXT_PARENT_ID],
         .node_id = texts[RECORD_TEXT_NODE_ID],

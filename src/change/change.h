@@ -87,6 +87,7 @@ struct change {
     enum change_kind kind;
     bool last;    /* the last change of its transaction */
     bool initial; /* no event, but an object of a snapshot */
+    bool belated; /* an interruption that was found only after it had ended */
     const char *object_id;
     const char *parent_id;
     const char *node_id;

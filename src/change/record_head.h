@@ -60,7 +60,8 @@ struct record_head {
     uint8_t failure_result;
     uint8_t failure_exit_code;
     uint8_t failure_signal;
-    uint8_t reserved[29];
+    uint8_t belated; /* 0 or 1; release 1.9 skips it */
+    uint8_t reserved[28];
 };
 static_assert(sizeof(struct record_head) == CHANGE_HEAD_SIZE, "the head has no holes");
 static_assert(CHANGE_KIND_COUNT <= UINT8_MAX, "a kind fits its byte");
@@ -121,6 +122,11 @@ static inline int64_t change_peek_time(const void *data)
 static inline bool change_peek_last(const void *data)
 {
     return ((const uint8_t *)data)[offsetof(struct record_head, flags)] & RECORD_LAST;
+}
+
+static inline bool change_peek_belated(const void *data)
+{
+    return ((const uint8_t *)data)[offsetof(struct record_head, belated)] != 0;
 }
 
 /* Returns whether a value or the detail has any bytes. */

@@ -26,8 +26,9 @@ enum event_column {
     COLUMN_FAILURE,
     COLUMN_SELECTION,
     COLUMN_TURN,
+    COLUMN_BELATED,
 };
-static_assert(COLUMN_TURN + 1 == EVENT_COLUMN_COUNT, "each column has a buffer");
+static_assert(COLUMN_BELATED + 1 == EVENT_COLUMN_COUNT, "each column has a buffer");
 
 static inline void put_text_cell(struct buffer *out, const char *text)
 {
@@ -163,6 +164,7 @@ static void put_event_cells(struct buffer *of, const struct event *e)
         event_put_failure(&of[COLUMN_FAILURE], c, e->names);
     put_text_cell(&of[COLUMN_SELECTION], n->selection);
     json_put_number(&of[COLUMN_TURN], (int64_t)e->turn);
+    json_put_flag(&of[COLUMN_BELATED], c->belated);
 }
 
 size_t event_columns_size(const struct event_columns *t)

@@ -7,7 +7,7 @@
 /* This module writes many events as one JSON array for each field, so that an interpreter parses
  * only the fields that its program reads. CLUSPORT_FORMAT_COLUMNS in clusport.h describes them. */
 
-#define EVENT_COLUMN_COUNT 20
+#define EVENT_COLUMN_COUNT 21
 
 /* All zeroes is a table without events. */
 struct event_columns {

@@ -147,6 +147,8 @@ void event_put_json(struct buffer *out, const struct event *e)
         json_put_string_bytes(out, c->detail, strnlen(c->detail, c->detail_size));
     }
     put_member_unless_empty(out, "selection", n->selection);
+    if (c->belated)
+        put_flag_member(out, "belated", true);
     if (c->failure.facts.outcome != FAILURE_ABSENT) {
         json_key(out, "failure");
         event_put_failure(out, c, e->names);

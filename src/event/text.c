@@ -278,5 +278,6 @@ void event_append_text(struct buffer *out, const struct event *e, bool shortens)
         append_event_values(out, e, shortens);
         append_words(out, detail_size > 0 ? ": " : "");
         buffer_append(out, c->detail, detail_size);
+        append_words(out, c->belated && detail_size == 0 ? ": found afterwards" : "");
     }
 }

@@ -79,6 +79,14 @@ static void test_events_as_json(void **)
             "'user':'u'}}");
     assert_text(&n, "Online → Failed: a\n\x1b");
 
+    n = event_of(CHANGE_RESOURCE_ROLE);
+    c->belated = true;
+    c->old_value = value_of(VALUE_TEXT, 0, "Promoted", 8);
+    c->new_value = value_of(VALUE_TEXT, 0, "Unpromoted", 10);
+    assert_json(&n, "{'kind':'resource.role','initial':false,'v1':null,'name':'x','old':'Promoted',"
+                    "'new':'Unpromoted','belated':true}");
+    assert_text(&n, "Promoted → Unpromoted: found afterwards");
+
     n = event_of(CHANGE_NETINTERFACE_STATE);
     c->revision = 8, c->initial = c->last = true, c->parent_id = "g1", c->node_id = "n1";
     c->new_value = value_of(VALUE_NUMBER, 3, NULL, 0);

@@ -75,7 +75,8 @@ static void print_change(struct fixture *f, const struct change *c)
     print_value(&f->log, c, &c->old_value);
     buffer_printf(&f->log, ">");
     print_value(&f->log, c, &c->new_value);
-    buffer_printf(&f->log, " %s\n", change_reason_name(c->actor.reason));
+    buffer_printf(&f->log, " %s%s\n", change_reason_name(c->actor.reason),
+                  c->belated ? " belated" : "");
 }
 
 void log_changes(struct fixture *f, const struct buffer *records)
