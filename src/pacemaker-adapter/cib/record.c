@@ -2,6 +2,7 @@
 #include "pacemaker-adapter/cib/record.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/program_output.h"
@@ -36,4 +37,22 @@ void cib_record_read_failure(const xmlNode *record, struct cib_resource *to)
                             program_output_is_quoted_by(cib_attribute(record->parent, "type"));
     to->failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0);
     to->failed_status = (int)cib_number(cib_attribute(record, "op-status"), CIB_STATUS_DONE);
+}
+
+static uint32_t read_record_digest(const xmlNode *record, const char *name)
+{
+    const char *digest = cib_attribute(record, name);
+    char beginning[9];
+    snprintf(beginning, sizeof(beginning), "%.8s", digest ? digest : "");
+    return (uint32_t)strtoul(beginning, NULL, 16);
+}
+
+struct cib_activation cib_record_read_activation(const xmlNode *record)
+{
+    return (struct cib_activation){.operation = cib_attribute(record, "operation"),
+                                   .call = cib_number(cib_attribute(record, "call-id"), 0),
+                                   .time = cib_number(cib_attribute(record, "last-rc-change"), 0),
+                                   .digest = read_record_digest(record, "op-digest"),
+                                   .restart_digest =
+                                       read_record_digest(record, "op-restart-digest")};
 }

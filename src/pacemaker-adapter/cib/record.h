@@ -6,6 +6,7 @@
 
 /* Reads the record of an operation, an <lrm_rsc_op>. */
 
+struct cib_activation;
 struct cib_resource;
 
 /* These are values of "op-status". */
@@ -40,5 +41,7 @@ struct cib_transition_key cib_record_parse_key(const char *key); /* accepts NULL
 /* Sets failed_operation, failed_reason, may_quote_program, failed_result and failed_status. The
  * texts belong to the record. The operation is NULL if the record names none. */
 void cib_record_read_failure(const xmlNode *record, struct cib_resource *to);
+/* The name of the operation belongs to the record. */
+struct cib_activation cib_record_read_activation(const xmlNode *record);
 
 #endif
