@@ -24,9 +24,25 @@ void incidents_add_operation(struct incidents *t, const struct operation_fact *f
     all[t->operation_count++] = (struct seen_operation){*f, model_node(t->model, f->node_id), r};
 }
 
+static bool is_way_down(enum step_kind kind)
+{
+    return kind == STEP_STOP || kind == STEP_DEMOTE;
+}
+
+/* Returns whether the operation has taken down a resource that the journal had as online ever
+ * since. */
+static bool begins_belated_interruption(const struct incidents *t, const struct seen_operation *o)
+{
+    const struct resource_past *past = map_get(t->resources, o->resource->o.id);
+    return belated_is_found(t, o->resource->o.id) &&
+           (o->fact.kind == STEP_FAIL || is_way_down(o->fact.kind)) &&
+           t->clock.now_ms - o->fact.ago_ms > tracker_time_of(t, past->online_ns);
+}
+
 /* Returns how many of this transaction's operations an earlier leader has already recorded. The id
  * of the last recorded operation marks the boundary. If that id is not in the list, the operations'
- * times decide. */
+ * times decide. But a leader also commits while its engine hangs, so the boundary is never after
+ * an interruption that it has missed. */
 static size_t count_recorded(const struct incidents *t)
 {
     const int64_t recorded_ago_ns =
@@ -39,12 +55,10 @@ static size_t count_recorded(const struct incidents *t)
         if (count == 0 && f->is_repeated && f->ago_ms * NS_PER_MS > recorded_ago_ns)
             count = k;
     }
+    for (size_t k = 0; k < count; k++)
+        if (begins_belated_interruption(t, &t->operations[k]))
+            return k;
     return count;
-}
-
-static bool is_way_down(enum step_kind kind)
-{
-    return kind == STEP_STOP || kind == STEP_DEMOTE;
 }
 
 /* Returns whether the operation has started a resource that seems to have been online throughout a
@@ -53,7 +67,7 @@ static bool reveals_unseen_stop(struct incidents *t, const struct seen_operation
                                 const struct resource *r)
 {
     return o->fact.kind == STEP_START && r->o.state == RESOURCE_ONLINE &&
-           r->o.state_ns < model_time(t->model) &&
+           (r->o.state_ns < model_time(t->model) || belated_is_found(t, r->o.id)) &&
            (tracker_gap_ms(t) > 0 || unprobed_is_awaited(t, r->o.id));
 }
 
@@ -118,7 +132,7 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
                                      i->local.transaction == t->transaction))
         i->sign.ago_ms = MAX(i->sign.ago_ms, t->clock.now_ms - began_ms);
     if (!is_way_down(step.kind))
-        i->local.started_in = t->transaction;
+        i->local.started_in = past->started_in = t->transaction;
     /* A resource serves during most of a live migration, although its state is pending, so that
      * time is excluded from the minimum downtime. The exception is a group in which a member has
      * been stopped. */

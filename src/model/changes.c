@@ -122,6 +122,7 @@ static void change_stamp(const struct model *m, struct change *c, enum change_re
     c->transaction = c->revision - m->out->change_count;
     c->time_ns = m->time_ns;
     c->actor = *m->actor;
+    c->belated = m->is_belated;
     if (reason != REASON_NONE)
         c->actor.reason = reason;
 }

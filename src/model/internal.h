@@ -33,6 +33,7 @@ struct model {
     struct pointer_list removed; /* readable until the next transaction */
     bool failed;                 /* the model ran out of memory */
     bool has_new_secrets;        /* see model_has_new_secrets() */
+    bool is_belated;             /* see model_mark_belated() */
     bool in_batch;               /* changes of the registry belong to a batch */
 
     bool group_states_are_reported; /* if false, group_refresh() derives the states */
