@@ -172,7 +172,7 @@ static struct awaited_operation suspect_notify(const struct report_builder *b,
     const int64_t since_ms = MAX(e->waiting_since_ms, b->all->awaited.since_ms);
     /* The notification after one operation can directly precede that before the next one. */
     const int64_t timeout_ms = r ? 2 * properties_find_timeout_ms(b->cib, r, "notify") : 0;
-    if (b->now_ms >= since_ms + timeout_ms)
+    if (!r || b->now_ms >= since_ms + timeout_ms)
         return (struct awaited_operation){};
     const char *name = obstacle_element_name(r->in->xml);
     return (struct awaited_operation){
