@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "base/quote.h"
 #include "base/rfc3339.h"
 #include "base/text.h"
 #include "incident/archive.h"
@@ -16,10 +15,8 @@ static json_t *make_crash_loop_condition(const struct group *g, const struct inc
     char since[RFC3339_SIZE];
     _cleanup_free_ char *text = text_format("%s keeps failing%s%s", g->o.name,
                                             i->summary ? ": " : "", i->summary ? i->summary : "");
-    _cleanup_free_ char *remedy =
-        text_format("It keeps failing. Fix the cause, or end the attempts with 'clusport group "
-                    "offline %s'.",
-                    shell_escaped_name(g->o.name));
+    /* The group serves at the moment, so the remedy has no command that would stop it. */
+    const char *remedy = "Fix the cause of the failures. This ends after a minute without one.";
     return json_pack("{s:s, s:s, s:n, s:s, s:s, s:s, s:I}", "kind", "crash-loop", "group",
                      g->o.name, "node", "text", text, "time", rfc3339_format_ms(i->began_ns, since),
                      "remedy", remedy, "incident", (json_int_t)i->id);

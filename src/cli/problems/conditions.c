@@ -87,6 +87,8 @@ struct problem *raise_condition(struct problem_list *list, struct condition c)
     problem_add_line(p, &p->advice, c.remedy);
     if (!*p->since)
         p->since = c.since;
+    if (c.incident)
+        problem_add_incident(p, c.incident);
     problem_add_condition(p, (struct rated_condition){c, rule.weight});
     return p;
 }
@@ -124,13 +126,21 @@ static bool is_covered_by_group(const struct cluster_view *v, const struct condi
     return false;
 }
 
+/* A group that is down or degraded has a problem with the same incident already. */
+static bool is_covered_by_trouble(const struct cluster_view *v, const struct condition *c)
+{
+    const struct view_group *g = view_find_group(v, c->group);
+    return c->incident && g && g->incident && g->incident->id == c->incident &&
+           (g->health == HEALTH_DOWN || g->health == HEALTH_DEGRADED);
+}
+
 void raise_conditions(struct problem_list *list, bool are_roots)
 {
     VECTOR_FOREACH (c, list->view->conditions) {
         const bool is_root =
             root_of_condition(c).type == ROOT_CLUSTER || is_same_string(c->kind, "health");
         if (is_root == are_roots && !is_covered_by_down_node(list->view, c) &&
-            !is_covered_by_group(list->view, c))
+            !is_covered_by_group(list->view, c) && !is_covered_by_trouble(list->view, c))
             raise_condition(list, *c);
     }
 }

@@ -224,6 +224,7 @@ static void parse_view_conditions(struct cluster_view *v, const json_t *rows)
             .since = json_text_field(row, "time"),
             .text = json_text_field(row, "text"),
             .remedy = json_text_field(row, "remedy"),
+            .incident = json_number_field(row, "incident"),
         };
         if (!*c.subject)
             c.subject = c.group;

@@ -71,6 +71,7 @@ enum staleness {
 struct condition {
     const char *kind, *subject, *node; /* together they identify it */
     const char *group, *since, *text, *remedy;
+    int64_t incident; /* id of the incident that it stems from, or 0 */
 };
 
 /* An incident of a group, or an outage of a node. */

@@ -40,8 +40,20 @@ def mark_effect(effect: Json) -> str:
     return f"{effect['name']} {effect['effect']}"
 
 
+def is_told_by_incident(listed: Json, condition: Json) -> bool:
+    """The failures of a crash loop are told as outages, and then as flapping."""
+    return bool(condition["id"].startswith("crash-loop:") and listed["incidents"])
+
+
+def adds_nothing_to_incidents(listed: Json) -> bool:
+    conditions = listed.get("conditions", [])
+    return bool(conditions) and not listed["affects"] and all(
+        is_told_by_incident(listed, each) for each in conditions)
+
+
 def mark_conditions(listed: Json, reports_risks: bool) -> List[str]:
-    conditions = [each for each in listed.get("conditions", []) if rate(each) != "info"]
+    conditions = [each for each in listed.get("conditions", [])
+                  if rate(each) != "info" and not is_told_by_incident(listed, each)]
     return [mark_condition(each) for each in conditions if reports_risks or not each["risk_only"]]
 
 

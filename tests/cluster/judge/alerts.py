@@ -296,7 +296,9 @@ def alarms_are_ended(case):
     unrest = [span for group in truth.groups for span in times_called_down(truth, group)]
     unrest += [widen(each["span"], truth.timing.reaction, 0) for each in truth.operations]
     absences = [widen(span, 0, truth.timing.transition) for node in truth.nodes for span in times_lost(truth, node) + times_blind(truth, node)]
-    is_healed = not any(each["status"] and each["status"].get("problems") for each in case.record.get("statuses", []) if each["moment"] == "repaired")
+    is_healed = all(problem["kind"] == "crash-loop"  # that outlasts the repair by a minute, and delays no all-clear
+                    for each in case.record.get("statuses", []) if each["moment"] == "repaired" and each["status"]
+                    for problem in each["status"].get("problems", []))
     for kind, name in sorted({(claim.kind, claim.name) for each in messages for claim in each.claims}):
         for alarm in [each for each, claim in about(messages, kind, name) if is_alarm(claim)]:
             is_own = about([alarm], "sight", alarm.node)  # only that node knows of its alarm

@@ -141,6 +141,18 @@ static void test_a_failover_keeps_its_key(void **)
                     "node:n2 critical/critical! db");
 }
 
+#define CRASH_LOOP "'conditions':[{'kind':'crash-loop','group':'db','text':'loop','incident':1}],"
+
+static void test_a_crash_loop_keeps_its_key(void **)
+{
+    expect_problems(CRASH_LOOP "'groups':[{'name':'db','state':'Online','health':'whole'}]",
+                    "group:db warning/warning");
+    const char *down = CRASH_LOOP CAUSE(
+        "db", "db", "'id':1,'cause':'resource-failed'") "'groups':[" PENDING("db") "]";
+    expect_problems(down, "group:db critical/critical! db");
+    expect_field(down, "why", "");
+}
+
 static void test_a_cause_of_a_later_release_is_not_unknown(void **)
 {
     expect_problems(CAUSE("a", "disk", "'cause':'meteor'") "'groups':[" STUCK("a", "") "]",
@@ -542,6 +554,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_failover_keeps_its_key),
+        cmocka_unit_test(test_a_crash_loop_keeps_its_key),
         cmocka_unit_test(test_a_cause_of_a_later_release_is_not_unknown),
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
         cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),

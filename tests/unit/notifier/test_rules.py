@@ -37,6 +37,26 @@ class Failures(Cluster):
         self.assertIn("- db runs on node1 again after 2.0 s: node3 came back", self.texts[2])
         self.assertEqual(self.told.entries, {})
 
+    def test_the_problem_of_a_crash_loop_repeats_no_news(self):
+        incident = self.begin("web", count=2)
+        self.assert_sent("critical: web is DOWN: app failed")
+        self.end(incident)
+        rating = {"severity": "warning", "lasting": "warning", "urgent": False, "risk_only": False}
+        self.problem("group:web", "web keeps failing", incidents=[1], **rating,
+                     conditions=[{"id": "crash-loop::web", "text": "web keeps failing", **rating}])
+        self.assertEqual([each[:7] for each in self.wait(3 * QUIET)], ["ok: web"])
+
+    def test_a_renamed_group_keeps_its_incident(self):
+        incident = self.begin("web", group_id="g")
+        del self.groups["web"], self.problems["group:web"]
+        self.set("shop", "down", id="g")
+        self.problem("group:shop", "app failed", "shop", incidents=[1])
+        self.assert_sent("critical: shop is DOWN: app failed")
+        incident["ended"] = timestamp(self.now)
+        self.set("shop", "whole", id="g")
+        self.unlist(["shop"])
+        self.assert_sent("ok: shop runs on node1 again after 2.0 s: app failed", within=3 * QUIET)
+
     def test_further_news_does_not_delay_the_return_of_a_node(self):
         outage, _ = self.lose("node3")
         self.assert_sent("warning: node3 is down: node3 was lost")
