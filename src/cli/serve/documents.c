@@ -123,8 +123,10 @@ static char *read_incident_query(struct MHD_Connection *connection,
     char *why = query_read(connection, parameters);
     if (why)
         return why;
-    if (!parse_positive_number(id, &number) || !parse_positive_number(limit, &newest))
-        return or_exit(strdup("'id' and 'limit' must be numbers above 0"));
+    if (!parse_positive_number(id, &number))
+        return or_exit(strdup("'id' must be a number above 0, and below 2^63"));
+    if (!parse_positive_number(limit, &newest))
+        return or_exit(strdup("'limit' must be a number above 0, and below 2^63"));
     filter->ullId = number;
     filter->dwNewest = (DWORD)MIN(newest, UINT32_MAX);
     filter->dwFlags =

@@ -45,7 +45,8 @@ def done(*arguments):
 
 
 class Proxy(http.server.ThreadingHTTPServer):
-    """Has the page at /cluster/, behind a password. `paths` are the requests that it has passed on."""
+    """Has the page at /cluster/, behind a password. `paths` are the requests that it has passed on.
+    Requests for incidents hang while `passes_incidents` is clear."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
@@ -56,6 +57,8 @@ class Proxy(http.server.ThreadingHTTPServer):
             elif not self.path.startswith("/cluster/"):
                 self.send_error(404)
             else:
+                if "/incidents?" in self.path:
+                    self.server.passes_incidents.wait()
                 self.server.paths.append(self.path.removeprefix("/cluster"))
                 with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self.server.port)) as inner:
                     inner.sendall(f"GET {self.path.removeprefix('/cluster')} HTTP/1.0\r\nHost: localhost\r\n\r\n".encode())
@@ -68,10 +71,13 @@ class Proxy(http.server.ThreadingHTTPServer):
     def __init__(self, url):
         super().__init__(("127.0.0.1", 0), self.Handler)
         self.port, self.paths = int(url.split(":")[2].rstrip("/")), []
+        self.passes_incidents = threading.Event()
+        self.passes_incidents.set()
         self.url = f"http://anna:secret@127.0.0.1:{self.server_port}/cluster/"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def end(self):
+        self.passes_incidents.set()
         self.shutdown()
         self.server_close()
 
@@ -122,6 +128,57 @@ class Page(unittest.TestCase):
         run("group", "offline", "web")
         with contextlib.suppress(OSError):
             os.close(os.open(starts, os.O_WRONLY | os.O_NONBLOCK))
+
+    def create_server(self, script="true"):
+        done("group", "create", "web")
+        done("resource", "create", "server", "--group", "web", "--type", "Generic Script",
+             "ScriptFilepath=" + write_script(f"{self.service.folder}/agent", script))
+
+    def test_a_crash_loop_is_one_problem(self):
+        def crash(count):
+            done("resource", "fail", "server")
+            until(lambda: (i := json.loads(run("why", "--format", "json").stdout or "{}").get("incident")) and i["ended"] and i["count"] == count)
+            return json.loads(run("status", "--format", "json").stdout)["problems"]
+        self.create_server()
+        done("resource", "set", "server", "RestartThreshold=100")
+        done("group", "online", "web", "--wait")
+        self.assertEqual(crash(1), [])
+        first, = crash(2)
+        self.assertEqual((first["key"], first["kind"], first["severity"], first["incidents"]), ("group:web", "crash-loop", "warning", [1]))
+        self.browser.wait_for_text("problem-list", "web keeps failing")
+        self.watch("$('verdict').innerText.slice(2)")
+        later, = crash(3)
+        self.assertEqual((later["key"], later["since"]), (first["key"], first["since"]))
+        self.browser.wait_for_text("incident-list", "(3×)")
+        self.assertEqual(self.browser.run("seen"), ["1 problem"])
+        self.assertIn("What to do: Fix the cause of the failures.", run("why", "web").stdout)
+        done("group", "offline", "web", "--wait")
+        self.browser.wait_for_text("verdict", "No problems")
+
+    def test_a_renamed_group_keeps_its_problem(self):
+        def read_problem():
+            problem, = json.loads(run("status", "--format", "json").stdout)["problems"]
+            return [problem[field] for field in ("key", "since", "cause", "advice", "incidents")]
+        self.create_server("[ $1 != Online ]")
+        done("resource", "set", "server", "RestartAction=0")
+        run("group", "online", "web", "--wait")
+        self.browser.wait_for_text("problem-list", "lets it try again")
+        _, *before = read_problem()
+        done("group", "rename", "web", "shop")
+        self.assertEqual(read_problem(), ["group:shop", *before])
+        self.assertRegex(self.browser.wait_for_text("problem-list", "shop is DOWN"), "(?s)Since .*What to do: .*Open incident 1")
+
+    def test_times_are_in_the_zone_of_the_browser(self):
+        self.browser.call("Emulation.setTimezoneOverride", timezoneId="Asia/Tokyo")
+        self.browser.call("Page.navigate", url=self.url + "?tokyo")
+        self.browser.wait_for("location.search && document.getElementById('cluster')?.innerText === 'testcluster'")
+        self.browser.run("window.isSamePage = true")
+        self.assertRegex(self.browser.run("withLocalTimes('between 2026-01-31 10:16:02 UTC and 2026-01-31 11:16:03 +0100: 2026-01-31 10:00:00')"),
+                         r"^between \D*31.* 19:16:02 and \D*31.* 19:16:03: 2026-01-31 10:00:00$")
+        self.create_server()
+        done("group", "online", "web", "--wait")
+        done("resource", "fail", "server")
+        self.assertNotRegex(self.browser.wait_for_text("group-list", "last failure at"), r"\d{4}-\d\d-\d\d")
 
     def test_changes_appear(self):
         done("group", "create", "web")
@@ -411,7 +468,7 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for("location.search")
         self.browser.wait_for_text("incident-title", title)
         self.assertTrue(self.browser.run("$('incident').scrollWidth <= $('incident').clientWidth && document.documentElement.scrollWidth <= 360"))
-        for fragment, text in ("outage=1", "Affected groups"), ("incident=99", "no such incident"), ("outage=<b>", "no such outage"):
+        for fragment, text in ("outage=1", "Affected groups"), ("incident=99", "no such incident"), ("outage=" + "9" * 23, "no such outage"), ("incident=" + "9" * 23, "no such incident"), ("outage=<b>", "no such outage"):
             self.browser.run(f"location.hash = '{fragment}'")
             self.browser.wait_for_text("incident-body", text)
         self.browser.run("location.hash = 'outage=1'")
@@ -427,6 +484,51 @@ class Cluster(ClusterInBrowser):
         self.report_groups(["web"], "Failed", "1")
         self.browser.wait_for_text("incident-title", "web")
 
+    def test_an_outage_lists_all_groups_and_the_advice(self):
+        names = [f"g{n}" for n in range(57)]
+        self.start(groups=[group(name, owner="2") for name in names], resources=[resource(f"{name}-r", name, node="2") for name in names])
+        lost = {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "2", "key": "loss"}
+        self.causes = dict.fromkeys(["2", *map(guid, names)], lost)
+        self.report(nodes=[{**NODES[1], "state": "Down", "fencing": "pending"}])
+        self.report_groups(names, "Offline", "2")
+        self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=False, error="it timed out", reason="it is gone",
+                  executor="node1", origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
+        self.report(nodes=[{**NODES[1], "state": "Down", "fencing": "failed"}])
+        self.open("#outage=1")
+        for text in "Show 7 more", "What to do: Repair the fencing device":
+            self.browser.wait_for_text("incident-body", text)
+        self.assertIn("What to do: Repair the fencing device", self.service.run("why", "node2").stdout)
+        self.browser.run("$('incident-body').querySelector('.more button').focus()")
+        self.browser.press("Enter", 13)
+        self.browser.wait_for("$('incident-body').querySelectorAll('a.entry').length === 57")
+        self.assertTrue(self.browser.run("document.activeElement === $('incident-body').querySelectorAll('a.entry')[50]"))
+
+    def test_incidents_that_hang_are_called_old(self):
+        self.open_shops(2)
+        self.browser.run("location.hash = 'incident=1'")
+        self.browser.wait_for_text("incident-title", "Shop")
+        self.proxy.passes_incidents.clear()
+        self.report_groups(["Shop 1"], "Failed", "1")
+        self.browser.wait_for_text("incidents-doubt", "This list may be old")
+        self.browser.wait_for_text("incident-doubt", "last known state")
+        self.proxy.passes_incidents.set()
+        self.browser.wait_for("!$('incidents-doubt').innerText && !$('incident-doubt').innerText")
+
+    def test_incidents_are_found_by_resource_number_and_plan(self):
+        self.start(groups=[group("web"), group("db")], resources=[resource("server", "web"), resource("address", "web"), resource("pg", "db")])
+        self.report(groups=[group("web", "Failed")], resources=[resource("server", "web", "Failed")])
+        self.wait_for_incident(1)
+        self.causes = {guid("db"): {"cause": "standby", "planned": True, "summary": "node1 was paused", "node": "1", "key": "pause"}}
+        self.report(groups=[group("db", "Offline")], resources=[resource("pg", "db", "Offline")])
+        self.wait_for_incident(2)
+        self.open()
+        self.browser.wait_for_text("incident-totals", "2 incidents")
+        for text, groups in ("planned", ["db"]), ("unplanned", ["web"]), ("1", ["web"]), ("#2", ["db"]), ("incident 2", ["db"]):
+            self.assertEqual(self.search(text)[2], groups, text)
+        for name, groups in ("address", []), ("server", ["web"]):
+            history = json.loads(self.service.run("history", name, "--format", "json").stdout)["incidents"]
+            self.assertEqual([self.search(name)[2], [each["group"] for each in history]], [groups, groups], name)
+
     def test_a_node_is_found_beside_a_group_with_its_name(self):
         """Pacemaker names the connection to a remote node like that node."""
         self.start(groups=[group("node2")], resources=[resource("node2-r", "node2")])
@@ -440,6 +542,7 @@ class Cluster(ClusterInBrowser):
     def search(self, text):
         """Returns the names in the lists of nodes, groups and incidents."""
         self.browser.run(f"location.hash = new URLSearchParams({{search: {json.dumps(text)}}}); followAddress()")
+        self.browser.wait_for("$('no-incidents').innerText !== 'Reading the incidents …'")
         return self.browser.run("""["node-list", "group-list", "incident-list"]
             .map(id => [...$(id).querySelectorAll("b")].map(e => e.innerText).sort())""")
 
@@ -645,7 +748,7 @@ class Cluster(ClusterInBrowser):
         self.browser.run("location.hash = 'search=b321'")
         self.browser.wait_for("$('group-list').children.length === 1 && $('group-list').innerText.startsWith('g321')")
         # The month has been read once. Later requests ask for the time since then.
-        times = sorted(path.split("since=")[1][:10] for path in self.proxy.paths if "/incidents?" in path and "outages" not in path)
+        times = sorted(path.split("since=")[1][:10] for path in self.proxy.paths if "/incidents?since" in path and "outages" not in path)
         self.assertEqual(times.count(times[0]), 1, times)
 
 

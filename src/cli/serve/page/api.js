@@ -47,12 +47,17 @@ async function request(route, parameters, signal, priority) {
     throw Object.assign(new Error(sentenceOf(refusal.error)), {isGone: response.status === 410, next: refusal.next});
 }
 
+const SENTENCES = new Set(["advice", "cause", "detail", "summary", "text", "why"]); // the fields that can have a time in their text
+
+const parseAnswer = text =>
+    JSON.parse(text, (field, value) => SENTENCES.has(field) && typeof value === "string" ? withLocalTimes(value) : value);
+
 async function readJson(route, parameters = {}, timeout = MINUTE) {
     const signal = AbortSignal.timeout(timeout);
     const response = await request(route, parameters, signal, route === "status" ? "high" : "low");
     if (route === "status")
         learnClock(response);
-    return response.json().catch(() => blameSilence(signal));
+    return response.text().then(parseAnswer).catch(() => blameSilence(signal));
 }
 
 /* Returns "incidents" and "gaps". `kind` is "incident", or "outage" for those of nodes. Times become numbers. */
@@ -70,7 +75,7 @@ function parseMessage(text) {
     return {
         type: field("event") ?? (field("data") ? "change" : "bookmark"),
         revision: parseInt(field("id")), // the id is REVISION@HISTORY; NaN without one
-        data: JSON.parse(field("data") ?? "null"),
+        data: parseAnswer(field("data") ?? "null"),
     };
 }
 

@@ -48,6 +48,14 @@ function incidentElement(i) {
         element("span", "name", whyOf(i))));
 }
 
+/* Returns why the list may lack incidents, or "". The first request may take long. */
+function doubtOfIncidents({errors, lateSince, hasIncidents}, search) {
+    const error = errors.incidents || (search.isIncomplete && errors.sought);
+    return error ? `✕ The incidents cannot be read. ${error}`
+        : hasIncidents && lateSince.incidents ? `✕ This list may be old: the request of ${timeText(lateSince.incidents)} has no answer yet.`
+        : "";
+}
+
 function showIncidents({status, record, gaps, incidents, outages, search}, hasProblems) {
     const wanted = [...incidents, ...outages].filter(i => search.findsIncident(i))
         .sort((a, b) => !b.ended - !a.ended || b.time.from - a.time.from);
@@ -57,9 +65,11 @@ function showIncidents({status, record, gaps, incidents, outages, search}, hasPr
     setText("incident-totals", wanted.length === 0 ? "" : `Last ${view.range}: ${countText(ofGroups.length, "incident")}, ` +
         `${ofGroups.filter(i => !i.planned).length.toLocaleString("en")} unplanned` +
         (outageCount ? `; ${countText(outageCount, "node outage")}` : ""));
+    const doubt = doubtOfIncidents(record, search);
+    setText("incidents-doubt", doubt);
     setText("no-incidents",
-        record.errors.incidents ? `✕ The incidents cannot be read. ${record.errors.incidents}`
-        : !record.hasIncidents ? "Reading the incidents …"
+        doubt ? ""
+        : !record.hasIncidents || search.isIncomplete ? "Reading the incidents …"
         : gaps.some(gap => gap.to === Infinity) ? "There is no record of the present, so incidents may be missing."
         : wanted.length ? ""
         : !search.isEmpty ? `No incident of the last ${view.range} matches the search.`
@@ -125,13 +135,22 @@ const lackOfAccount = i => ["node-lost", "unknown"].includes(i.cause) && {
     none: `The record that ${i.name} keeps shows no reason.`,
 }[i.account];
 
-function incidentBody({incident: i, related, successor, earlier, later}) {
+/* Returns the lines of advice that the problem of this record has now. `clusport why` prints the same. */
+function presentAdviceOf(i, problems) {
+    const problem = (!i.ended || i.count > 1) && problems.find(p => i.kind === "outage" ? p.outage === i.id : p.incidents.includes(i.id));
+    return problem ? problem.advice.split("\n").filter(Boolean) : [];
+}
+
+function incidentBody({incident: i, related, successor, earlier, later, problems}) {
+    const advice = presentAdviceOf(i, problems), state = i.ended || advice.length === 0 ? i.advice : i.detail;
     return [
         element("p", "name", whyOf(i)),
         lackOfAccount(i) && element("p", "weak name", lackOfAccount(i)),
         factsElement(i),
         i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
-        i.advice && element("p", "card warning", element("b", "", i.ended ? "Advice at that time: " : "Now: "), i.advice),
+        state && element("p", "card warning", element("b", "", i.ended ? "Advice at that time: " : "Now: "), state),
+        advice.length > 0 && element("div", "card warning",
+            ...advice.map((line, index) => element("p", "", index === 0 && element("b", "", "What to do: "), line))),
         i.caused_by && element("p", "", "It followed from ", link({incident: i.caused_by}, "", `incident ${i.caused_by}`), "."),
         i.supersedes && element("p", "", "It superseded ", link({incident: i.supersedes}, "", `incident ${i.supersedes}`), "."),
         i.outcome === "superseded" && element("p", "busy", "The group did not recover. It got worse, in ",
@@ -140,7 +159,8 @@ function incidentBody({incident: i, related, successor, earlier, later}) {
             i.steps_left_out > 0 && element("p", "weak", `${countText(i.steps_left_out, "more step")} not kept`)),
         related.length > 0 && element("div", "",
             element("h3", "", i.kind === "outage" ? "Affected groups" : "Other groups affected by the same cause"),
-            element("ol", "rows", ...related.slice(0, MORE).map(incidentElement))),
+            element("ol", "rows", ...firstOf(`${i.kind} ${i.id}`, related, MORE)
+                .map(each => each.hiddenCount ? moreElement(each) : incidentElement(each)))),
         element("p", "row",
             element("span", "", earlier && incidentLink(earlier, "", `← Earlier ${i.kind} of `, nameOf(i))),
             element("span", "", later && incidentLink(later, "", `Later ${i.kind} of `, nameOf(i), " →"))),
@@ -148,7 +168,7 @@ function incidentBody({incident: i, related, successor, earlier, later}) {
 }
 
 async function readWithRelated(kind, id) {
-    const [incident] = /^[1-9]\d*$/.test(id) ? (await readIncidents(kind, {id})).incidents : [];
+    const [incident] = /^[1-9]\d{0,14}$/.test(id) ? (await readIncidents(kind, {id})).incidents : [];
     if (!incident)
         return {error: `The cluster has no such ${kind}. It keeps the newest 10,000.`, isMissing: true};
     const around = (from, to, more) =>
@@ -188,12 +208,19 @@ async function updateOpenIncident(record) {
         opened = {kind, id};
     const mine = opened;
     if (!mine.isReading && needsReading(mine, record)) {
-        mine.isReading = true;
+        Object.assign(mine, {isReading: true, askedAt: performance.now()});
         showOpenIncident(record);
         const result = await readWithRelated(kind, id).catch(error => ({error: error.message}));
         Object.assign(mine, {error: null, isMissing: false, isReading: false, readAt: performance.now()}, result);
     }
     showOpenIncident(record);
+}
+
+/* Returns why the dialog may not show the present, or "". */
+function doubtOfOpenIncident() {
+    const isLate = opened?.isReading && performance.now() - opened.askedAt > PATIENCE;
+    const doubt = opened?.error ?? (isLate && "The request has no answer yet.");
+    return opened?.incident && doubt ? `✕ This is the last known state. ${doubt}` : "";
 }
 
 function showOpenIncident(record) {
@@ -205,7 +232,7 @@ function showOpenIncident(record) {
     if (incident) {
         const own = (record?.since(kind, 0) ?? []).filter(i => (i.group_id ?? i.name) === (incident.group_id ?? incident.name));
         const earlier = own.filter(i => i.id < incident.id).at(-1), later = own.find(i => i.id > incident.id);
-        const parts = incidentBody({incident, related, successor, earlier, later});
+        const parts = incidentBody({incident, related, successor, earlier, later, problems: lastStatus?.problems ?? []});
         draw("incident-body", parts.map((part, index) => ({index, markup: part.outerHTML})), ({index}) => parts[index]);
     } else {
         draw("incident-body", [error ?? "Reading …"], text => element("p", "", text));

@@ -32,12 +32,12 @@ function describeCluster() {
     const incidents = record.since("incident", period.from), isStale = findDoubt() !== "";
     const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
     const resourcesOf = groupBy(lastStatus.resources, r => r.group);
+    const outages = record.since("outage", period.from);
     return {
-        status: lastStatus, record, period, incidents, resourcesOf, isStale,
-        outages: record.since("outage", period.from),
+        status: lastStatus, record, period, incidents, outages, resourcesOf, isStale,
         gaps: isStale ? [...record.gaps, {from: lastKnown, to: Infinity}] : record.gaps,
         incidentsOf: groupBy(incidents, i => i.group_id),
-        search: new Search(view.search, lastStatus, incidents, resourcesOf),
+        search: new Search(view.search, lastStatus, {incidents, outages, resourcesOf, record}),
     };
 }
 
@@ -46,7 +46,7 @@ function showDoubt(doubt) {
     const text = doubt && `✕ ${doubt} ` + (lastTrusted ? `This is the last known state, which was current at ${timeText(lastTrusted)}. ` : "") +
         "The page keeps trying.";
     setText("connection", text);
-    setText("incident-doubt", text || (opened?.incident && opened.error ? `✕ This is the last known state. ${opened.error}` : ""));
+    setText("incident-doubt", text || doubtOfOpenIncident());
     if (doubt)
         document.title = `✕ Not current – ${lastStatus?.cluster ?? "ClusPort"}`;
 }

@@ -18,6 +18,7 @@ class ClusterRecord {
     events = []; // the latest ones, oldest first
     hasEvents = false;
     errors = {incidents: "", changes: ""};
+    lateSince = {}; // for each part whose request is overdue, the time of that request
     doubt = null; // why the present is unknown, or ""; null until the first request for new events has ended
     isObsolete = false; // the cluster has another history now, or events were lost
 
@@ -27,6 +28,7 @@ class ClusterRecord {
     #firstRevision;
     #lastRevision;
     #history = null;
+    #sought = null; // the resource that the user searches for: its `name`, the `ids` of its incidents, and `unreadFrom`
 
     /* Changes up to the revision are read from the journal, and later ones as they happen. `onEvent` is called when the cluster
      * has changed, and `onRead` when the record has more. */
@@ -48,6 +50,17 @@ class ClusterRecord {
             this.#runOnce("changes", () => this.#readStoredChanges());
         if (!this.hasEvents)
             this.#runOnce("events", () => this.#readLatestEvents());
+        this.#updateSought();
+    }
+
+    /* Returns the ids of the incidents in which a resource took part, or null until they are read. Only their steps tell that, so
+     * the service has to search. The record keeps them current until it is asked for another name, or for none. */
+    incidentsOfResource(name) {
+        if (name !== this.#sought?.name) {
+            this.#sought = name ? {name, ids: null, unreadFrom: now() - this.length} : null;
+            this.#updateSought();
+        }
+        return this.#sought?.ids ?? null;
     }
 
     /* Returns the incidents or outages of which a part lies after a time, oldest first. */
@@ -67,7 +80,13 @@ class ClusterRecord {
         if (this.#running.has(name))
             return;
         this.#running.add(name);
+        const began = now(), timer = setTimeout(() => {
+            this.lateSince[name] = began;
+            this.onRead();
+        }, PATIENCE);
         this.errors[name] = await read().then(() => "", error => error.message);
+        clearTimeout(timer);
+        delete this.lateSince[name];
         this.#running.delete(name);
         this.onRead();
     }
@@ -90,6 +109,22 @@ class ClusterRecord {
             this.gaps = [...this.gaps.filter(isKept), ...answer.gaps];
         }
         this.hasIncidents = true;
+    }
+
+    #updateSought() {
+        if (this.#sought)
+            this.#runOnce("sought", () => this.#readSoughtIncidents());
+    }
+
+    /* The user may choose another name during a request. */
+    async #readSoughtIncidents() {
+        for (let sought = null; this.#sought && sought !== this.#sought;) {
+            sought = this.#sought;
+            const began = now();
+            const {incidents} = await readIncidents("incident", {name: sought.name, since: timeParameter(sought.unreadFrom), steps: 0});
+            sought.ids = new Set([...sought.ids ?? [], ...incidents.map(i => i.id)]);
+            sought.unreadFrom = began - MINUTE; // an incident is stored only when its cause is known
+        }
     }
 
     /* Returns the time of the journal's oldest change. Before it, the lack of an event proves nothing. */

@@ -14,6 +14,13 @@ const fullTimeText = formatOf({year: "numeric", ...DATE, ...CLOCK, second: "2-di
 
 const timeText = ms => new Date(ms).toDateString() === new Date().toDateString() ? secondText(ms) : momentText(ms);
 
+/* The service writes times into its sentences in the zone of its machine, as text_time() does. */
+const SERVICE_TIME = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) (?:UTC|([+-]\d\d)(\d\d))/g;
+const withLocalTimes = sentence => sentence.replace(SERVICE_TIME, (all, date, clock, hours = "+00", minutes = "00") => {
+    const ms = Date.parse(`${date}T${clock}${hours}:${minutes}`);
+    return isNaN(ms) ? all : momentText(ms);
+});
+
 /* Gives the same text as duration_text() of the command line. */
 function durationText(ms) {
     const tenths = Math.round(ms / 100), seconds = Math.max(0, Math.round(ms / SECOND));
