@@ -93,7 +93,7 @@ static const struct verb verbs[] = {
 
 const struct command command_reader = {
     .name = "reader",
-    .summary = "list or forget the names of 'watch --once-per-cluster'",
+    .summary = "list or forget the names under which watches take turns",
     .help = "The cluster keeps a position for each name, also after its last watch has ended.\n"
             "LAG is the number of changes since then. 'forget' deletes a name that no program\n"
             "holds; its next watch then starts as a new one.",
