@@ -38,7 +38,7 @@ static bool is_activation_known(const struct resource *r, const json_t *o, struc
 }
 
 /* Returns whether a start is a reload: parameters have changed, but none that needs a restart. */
-static bool is_reload(const struct resource *r, const json_t *o, struct activation now)
+static bool is_start_a_reload(const struct resource *r, const json_t *o, struct activation now)
 {
     const struct activation *stored = &r->activation;
     return is_on_stored_node(r, o) && now.digest != stored->digest && now.restart_digest &&
@@ -73,7 +73,7 @@ static enum interruption find_interruption(const struct resource *r, const json_
     if (!r->activation.call)
         return INTERRUPTION_NONE;
     if (is_start)
-        return is_reload(r, o, now) ? INTERRUPTION_NONE : INTERRUPTION_STOPPED;
+        return is_start_a_reload(r, o, now) ? INTERRUPTION_NONE : INTERRUPTION_STOPPED;
     if (!is_on_stored_node(r, o)) /* a bundle's replica has moved */
         return INTERRUPTION_STOPPED;
     return r->is_promoted ? INTERRUPTION_DEMOTED : INTERRUPTION_NONE;
