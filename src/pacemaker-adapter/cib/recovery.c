@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/cib/recovery.h"
 
+#include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/internal.h"
 #include "pacemaker-adapter/cib/option.h"
 
 /* A more frequent monitor would often find the same crash, and Pacemaker would count and recover it
  * twice. */
 #define MIN_INTERVAL_MS 5000
+/* Whoever allows fewer restarts asks for a quick failover, and might otherwise never get an
+ * immediate recovery. */
+#define MIN_GUARDED_RESTARTS 2
 
 typedef bool element_test(const xmlNode *element);
 
@@ -142,12 +146,17 @@ static const char *find_kind_obstacle(const struct cib *c, const struct primitiv
     return NULL;
 }
 
+static const struct primitive *find_primitive_of(const struct cib *c, const struct cib_resource *r)
+{
+    const struct instance *i = cib_get(&c->instances, NULL, r->id);
+    return i ? i->of : cib_get(&c->clones, NULL, r->id);
+}
+
 const char *cib_recovery_obstacle(const struct cluster_state *s, const struct cib_resource *r,
                                   int64_t interval_ms)
 {
     const struct cib *c = s->reader;
-    const struct instance *i = cib_get(&c->instances, NULL, r->id);
-    const struct primitive *p = i ? i->of : cib_get(&c->clones, NULL, r->id);
+    const struct primitive *p = find_primitive_of(c, r);
     if (!p || !p->xml)
         return "it is not configured";
     const char *obstacle = find_kind_obstacle(c, p, r);
@@ -164,4 +173,28 @@ const char *cib_recovery_obstacle(const struct cluster_state *s, const struct ci
         return "no recurring monitor runs for it";
     return interval_ms < MIN_INTERVAL_MS ? "its monitor runs more often than every 5 seconds"
                                          : NULL;
+}
+
+/* ---- the last restart ---- */
+
+/* Returns whether the resource starts elsewhere when failures ban it from its node. An instance of
+ * a clone only stops, unless there are fewer instances than nodes. So does a non-critical member
+ * that an anchor holds back. */
+static bool moves_when_banned(const struct cluster_state *s, const struct cib_resource *r)
+{
+    const struct primitive *p = find_primitive_of(s->reader, r);
+    if (p && p->clone)
+        return p->clone_max >= 0 && (size_t)p->clone_max < s->node_count;
+    return r->is_critical || !r->in || !r->in->has_anchor;
+}
+
+bool cib_recovery_could_move(const struct cluster_state *s, const struct cib_resource *r)
+{
+    if (!r->owner || r->max_failures <= MIN_GUARDED_RESTARTS || r->max_failures >= CIB_INFINITY)
+        return false;
+    /* Before Pacemaker 2.1.6, a report often counts twice. */
+    const int64_t added = s->reader->features < CIB_FEATURES(3, 17) ? 2 : 1;
+    /* Expired failures count until Pacemaker has cleared them, because a new one revives them. */
+    return cib_read_failures(r->owner->state, r->id).count + added >= r->max_failures &&
+           moves_when_banned(s, r);
 }

@@ -14,4 +14,9 @@
 const char *cib_recovery_obstacle(const struct cluster_state *s, const struct cib_resource *r,
                                   int64_t interval_ms);
 
+/* Returns whether a report could use up the resource's restarts on its node, so that Pacemaker
+ * starts it on another one. An administrator who has killed the program may be about to start it
+ * again, and it would then run on both. */
+bool cib_recovery_could_move(const struct cluster_state *s, const struct cib_resource *r);
+
 #endif

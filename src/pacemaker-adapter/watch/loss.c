@@ -80,12 +80,24 @@ static void on_loss_step_ended(void *loss, enum recovery_outcome outcome, const 
     l->events.wake(l->events.context);
 }
 
+static void leave_loss_to_monitor(struct loss *l)
+{
+    recovery_cancel(g_steal_pointer(&l->step));
+    l->phase = LOSS_REPORTED;
+    l->events.wake(l->events.context); /* another loss may wait for its turn */
+}
+
 static void advance_recovery(struct loss *l, const struct loss_facts *f)
 {
     if (f->is_busy || f->may_be_busy || !f->is_recoverable) {
-        recovery_cancel(g_steal_pointer(&l->step));
-        l->phase = LOSS_REPORTED;
-        l->events.wake(l->events.context); /* another loss may wait for its turn */
+        leave_loss_to_monitor(l);
+    } else if (f->could_move && l->phase != LOSS_FAILING) { /* else it may count this very loss */
+        g_autofree char *what =
+            add_reason_to_loss(l, "left to the monitor, because " LOSS_COULD_MOVE);
+        log_warning("left_to_monitor resource=%s reason=%s", log_quote(f->instance),
+                    log_quote(LOSS_COULD_MOVE));
+        l->events.report(l->events.context, what);
+        leave_loss_to_monitor(l);
     } else if (l->step || !recovery_has_capacity()) {
         return;
     } else if (l->phase == LOSS_SUSPECTED && !f->is_unit) {

@@ -8,6 +8,8 @@
  * process, is gone. This module decides whether and when the loss is reported, and whether the
  * resource is recovered at once. loss_advance() makes every decision, from the current facts. */
 
+#define LOSS_COULD_MOVE "one more failure could move it to another node"
+
 struct loss;
 
 struct loss_facts {
@@ -17,6 +19,7 @@ struct loss_facts {
     bool is_busy;                /* Pacemaker works on the resource, and may have caused the loss */
     bool may_be_busy;            /* a stop could be under way that is not in the CIB yet */
     bool is_recoverable;
+    bool could_move; /* a recovery could start the resource on another node */
     /* The resource is a systemd unit. systemd has confirmed the loss, and Pacemaker's monitor would
      * only ask systemd again. */
     bool is_unit;

@@ -120,10 +120,12 @@ static void report_running(struct running_entry *e, const struct running_resourc
 static void report_recovery_if_new(struct running_entry *e, const struct cib_resource *configured)
 {
     const struct cluster_snapshot *snapshot = e->running->snapshot;
+    const char *obstacle = cib_recovery_obstacle(snapshot->state, configured, e->interval_ms);
+    if (!obstacle && cib_recovery_could_move(snapshot->state, configured))
+        obstacle = LOSS_COULD_MOVE;
     json_t *line = make_instance_report(e, "recovery");
     json_set_value(line, "own", json_boolean(configured->in && configured->in->has_anchor));
-    json_set_text(line, "obstacle",
-                  cib_recovery_obstacle(snapshot->state, configured, e->interval_ms));
+    json_set_text(line, "obstacle", obstacle);
     if (!json_equal(line, e->recovery))
         report_output_line(e->running->output, json_incref(line));
     json_decref(e->recovery);
@@ -287,6 +289,7 @@ static bool advance_loss_of(struct running *r, struct running_entry *e)
         .is_recoverable = snapshot->external.cluster && snapshot->external.is_quorate &&
                           is_staying &&
                           !cib_recovery_obstacle(snapshot->state, resource, e->interval_ms),
+        .could_move = cib_recovery_could_move(snapshot->state, resource),
         .is_unit = g_str_has_prefix(resource->type, "systemd:")};
     return loss_advance(e->loss, &facts);
 }
