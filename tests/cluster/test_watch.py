@@ -127,7 +127,7 @@ class Watch(Nodes):
         self.first(self.others(node)[0], "resource/foreign", re.compile(f"process {pid}" + UNCHECKED))
         _, pid = self.kill("killed", outcome="recovered at once")
         self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
-        self.assertNotEqual(self.watched("killed")[1], pid)
+        self.assertNotEqual(self.watched("killed", outcome="")[1], pid)
         incident = json.loads(self.clusport("node1", "why", "own", "--format", "json"))["incident"]
         step, = (each for each in incident["steps"] if each["kind"] == "fail")
         self.assertEqual((step["operation"], step["outcome"], step["signal"]), ("monitor", "failed", 9))
@@ -136,6 +136,21 @@ class Watch(Nodes):
         stored = self.attempt("node1", "check", "--timeout", "0", "--format", "json")  # the warning needs no current forecast
         self.assertIn("foreign may be down already: process", stored.stdout)
         self.assertEqual((self.state("node3", "resource", "foreign"), self.failures("foreign")), ("Online", 0))
+
+    def test_crash_that_could_move_a_group_waits_for_the_monitor(self):
+        """An administrator may be about to start the program again by hand."""
+        self.own_group("limited", "last", "Generic Application", "CommandLine=sleep 100000")
+        self.clusport("node1", "resource", "set", "last", "--common", "IsAlivePollInterval=3600000")
+        self.clusport("node1", "resource", "online", "last", "--wait")
+        node, _ = self.watched("last", outcome="recovered at once")
+        self.inside(node, "attrd_updater", "--name", "fail-count-last#monitor_3600000", "--update", "3")
+        self.kill("last", outcome="only reported: one more failure could move it")
+        self.shown_with("last", "detail", "is gone.*left to the monitor, because one more failure")
+        until(lambda: "limited is DOWN" in self.attempt("node1", "status").stdout)
+        self.settle()
+        self.assertEqual((self.show("last")["owner"], self.failures("last")), (node, 3))
+        self.clusport("node1", "resource", "fail", "last")
+        until(lambda: self.show("last")["owner"] != node and self.show("last")["state"] == "Online", lambda: self.show("last"))
 
     def test_what_only_monitors_find(self):
         """An address loses its carrier, and only the IsAlive of a script notices a fault."""
