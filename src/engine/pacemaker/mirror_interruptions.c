@@ -37,8 +37,9 @@ static bool is_activation_known(const struct resource *r, const json_t *o, struc
            now.time_s <= stored->time_s;
 }
 
-/* Returns whether a start is a reload: parameters have changed, but none that needs a restart. */
-static bool is_start_a_reload(const struct resource *r, const json_t *o, struct activation now)
+/* Returns whether parameters have changed, but none that needs a restart. Pacemaker records that
+ * reload as a start, and then promotes a primary again without having demoted it. */
+static bool follows_reload(const struct resource *r, const json_t *o, struct activation now)
 {
     const struct activation *stored = &r->activation;
     return is_on_stored_node(r, o) && now.digest != stored->digest && now.restart_digest &&
@@ -70,11 +71,9 @@ static enum interruption find_interruption(const struct resource *r, const json_
         return INTERRUPTION_NONE;
     if (has_failed_since(r, o, now))
         return INTERRUPTION_FAILED;
-    if (!r->activation.call)
+    if (!r->activation.call || follows_reload(r, o, now))
         return INTERRUPTION_NONE;
-    if (is_start)
-        return is_start_a_reload(r, o, now) ? INTERRUPTION_NONE : INTERRUPTION_STOPPED;
-    if (!is_on_stored_node(r, o)) /* a bundle's replica has moved */
+    if (is_start || !is_on_stored_node(r, o)) /* a bundle's primary can change its node */
         return INTERRUPTION_STOPPED;
     return r->is_promoted ? INTERRUPTION_DEMOTED : INTERRUPTION_NONE;
 }

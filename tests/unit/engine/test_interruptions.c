@@ -154,6 +154,15 @@ static void a_switch_of_roles_and_back_is_a_demotion(void **state)
            "group.state web Failed>Online engine");
 }
 
+static void a_primary_that_is_reloaded_is_not_interrupted(void **state)
+{
+    struct fixture *f = *state;
+    begin_gap_after(
+        f, WHOLE("1", A("1", REPLICA ",'promoted':true" AFTER("promote", 5, 100, DIGESTS(1, 1)))));
+    show(f, WHOLE("1", A("1", REPLICA ",'promoted':true" AFTER("promote", 9, 200, DIGESTS(2, 1)))));
+    expect_nothing(f);
+}
+
 static void a_first_promotion_interrupts_nothing(void **state)
 {
     struct fixture *f = *state;
@@ -174,6 +183,7 @@ int main(void)
         MIRROR_TEST(a_restart_that_was_seen_is_not_repeated),
         MIRROR_TEST(without_a_stored_operation_only_a_new_failure_counts),
         MIRROR_TEST(a_switch_of_roles_and_back_is_a_demotion),
+        MIRROR_TEST(a_primary_that_is_reloaded_is_not_interrupted),
         MIRROR_TEST(a_first_promotion_interrupts_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
