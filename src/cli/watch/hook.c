@@ -25,10 +25,12 @@
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 #include "cli/watch/program.h"
+#include "cli/watch/stop.h"
 
 #define GRACE_MS 5000    /* time between SIGTERM and SIGKILL */
 #define GROUP_POLL_MS 20 /* no descriptor tells the end of a process group */
-#define TRIES 3          /* attempts per event with --pipe */
+#define STOP_POLL_MS 200u
+#define TRIES 3 /* attempts per event with --pipe */
 /* Linux starts no program with a longer variable. Its name counts too. */
 #define MAX_VARIABLE_SIZE (128u << 10)
 /* Some shells stay between the watch and a script. SIGTERM would end them first, and so hide that
@@ -215,6 +217,19 @@ static int report_unusable_hook(struct cli *cli, const struct hook *h)
     return exit_code;
 }
 
+/* Returns whether the hook ends within its limit. If its last attempt has hung, a stop of the watch
+ * does not wait for this one. */
+static bool await_hook_end(const struct hook *h, pid_t pid, bool has_hung, int *ret_status)
+{
+    const struct deadline limit = deadline_after(h->limit_ms);
+    if (!has_hung)
+        return await_process_end(pid, (int)h->limit_ms, ret_status);
+    while (deadline_left(&limit) > 0 && !stop_is_pending())
+        if (await_process_end(pid, (int)MIN(deadline_left(&limit), STOP_POLL_MS), ret_status))
+            return true;
+    return false;
+}
+
 static int hook_run_exec(struct cli *cli, struct hook *h, const struct hook_batch *b,
                          struct hook_attempts *attempts)
 {
@@ -229,13 +244,14 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const struct hook_batc
     close(input);
     if (pid < 0)
         return cli_fail(cli, 0, "cannot start '%s': %s", h->command, strerror(errno));
-    ending.is_late = !await_process_end(pid, (int)h->limit_ms, &ending.status);
-    if (ending.is_late) {
+    ending.is_late = !await_hook_end(h, pid, attempts->was_late, &ending.status);
+    if (ending.is_late && !(attempts->was_late && stop_is_pending())) {
         char *limit = duration_text(h->limit_ms);
         cli_fail(cli, 0, "'%s' takes longer than %s", h->command, limit);
         free(limit);
-        hook_terminate(pid, &ending.status);
     }
+    if (ending.is_late)
+        hook_terminate(pid, &ending.status);
     const int code = WIFEXITED(ending.status) ? WEXITSTATUS(ending.status) : -1;
     if ((code == 126 || code == 127) && command_lacks_program(h->command))
         return report_unusable_hook(cli, h);

@@ -110,8 +110,12 @@ void retry_judge_attempt(struct cli *cli, struct retry_rules *r, const char *com
     const int code = WIFEXITED(ending.status) ? WEXITSTATUS(ending.status) : -1;
     const bool is_asked = code == EX_TEMPFAIL, lacks_program = code == 126 || code == 127;
     attempts->has_failed = is_asked || (r->heeds_failure && (code != 0 || ending.is_late));
-    if (code == 0 && !attempts->has_failed)
+    attempts->was_late = ending.is_late;
+    if (code == 0 && !attempts->has_failed) {
+        if (attempts->count > 1) /* the events that have waited for this one get their time now */
+            r->began_ms = clock_now_ms(CLOCK_MONOTONIC);
         return;
+    }
     _cleanup_(failed_attempt_fini) struct failed_attempt f =
         describe_failed_attempt(command, b, ending.status);
     if (attempts->has_failed)

@@ -13,8 +13,10 @@ struct retry_rules {
     DWORD asked_ms;     /* time from the first attempt for exit code 75; may be INFINITE */
     DWORD failed_ms;    /* time from the event, or from began_ms, for other failures */
     bool heeds_failure; /* otherwise those are only reported */
-    int64_t began_ms;   /* CLOCK_MONOTONIC; when the watch could deliver its first event */
-    bool has_advised;   /* a message has advised "exit 0" */
+    /* This is when the watch could deliver its first event, or when a retry last succeeded, by
+     * CLOCK_MONOTONIC. */
+    int64_t began_ms;
+    bool has_advised; /* a message has advised "exit 0" */
     struct streak streak;
 };
 
@@ -27,6 +29,7 @@ struct hook_attempts {
     struct deadline asked_end, failed_end;
     /* The last attempt has set these. */
     bool has_failed;
+    bool was_late;  /* it has exceeded its time limit */
     bool has_limit; /* the event will be given up if the hook keeps ending this way */
     DWORD delay_ms; /* time until the next attempt; 0 if none follows */
 };

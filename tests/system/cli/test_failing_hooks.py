@@ -52,6 +52,28 @@ class Retries(Watches):
                                            f"if rm {self.down} 2>/dev/null; then {failure}; fi; {NAME}")
             self.assertEqual((code, output, "'exit 0'" in errors), (0, name + "\n", False), errors)
 
+    def test_a_stop_does_not_wait_for_a_retry_that_hangs(self):
+        self.add("a")
+        watch = self.spawn(*ADDED, *self.since, *self.places[0], "--limit", "3s", "--exec", f"{NAME} >>{self.log}; exec sleep 600")
+        until(lambda: read(self.log) == "a\na\n", "the second attempt")
+        watch.terminate()
+        self.assertEqual(watch.communicate(timeout=LIMIT)[1].count("takes longer than"), 1)
+        self.assertEqual(outcome(*ADDED, *self.places[0], "--count", "1", "--exec", NAME)[:2], (0, "a\n"))
+
+    def test_a_forgotten_reader_keeps_the_event_that_it_retries(self):
+        self.add("a", "b")
+        watch = self.spawn(*ADDED, *self.since, *self.places[1], "--count", "2", "--exec", self.sender)
+        self.assertIn("retrying", watch.stderr.readline())
+        until(lambda: outcome("reader", "forget", "jobs")[0] == 0, "a moment between two attempts")
+        os.unlink(self.down)
+        self.assertEqual(watch.communicate(timeout=LIMIT)[0], "a\nb\n")
+
+    def test_events_behind_a_long_retry_get_their_own_time(self):
+        """a succeeds in its third attempt, when the time of --retry is over for b. Then b fails once."""
+        self.add("a", "b")
+        hook = f'{NAME} >>{self.log}; case $(wc -l <{self.log}) in 1 | 2) exit 75 ;; 4) exit 7 ;; esac; {NAME}'
+        self.assertEqual(outcome(*ADDED, *self.since, *self.places[0], "--count", "2", "--retry", "3s", "--exec", hook)[:2], (0, "a\nb\n"))
+
     def test_some_failures_are_not_retried(self):
         self.add("a")
         alert = dict(os.environ, CRM_alert_recipient="")
