@@ -143,16 +143,29 @@ void emit_shown_types(struct model *m, const struct object *o)
 
 /* ---- directories ---- */
 
+/* Skips the slashes and each "." before the next name of a path. */
+static const char *skip_to_path_name(const char *path)
+{
+    for (path += strspn(path, "/"); path[0] == '.' && (!path[1] || path[1] == '/');)
+        path += 1 + strspn(path + 1, "/");
+    return path;
+}
+
 const char *path_within(const char *path, const char *directory)
 {
-    size_t length = strlen(directory);
-    while (length > 0 && directory[length - 1] == '/')
-        length--;
-    if (strncmp(path, directory, length) != 0 || (path[length] != '/' && path[length] != '\0'))
+    if (*path && (*path == '/') != (!*directory || *directory == '/'))
         return NULL;
-    path += length;
-    path += strspn(path, "/");
-    return *path ? path : ".";
+    for (;;) {
+        path = skip_to_path_name(path);
+        directory = skip_to_path_name(directory);
+        const size_t length = strcspn(directory, "/");
+        if (length == 0)
+            return *path ? path : ".";
+        if (strcspn(path, "/") != length || strncmp(path, directory, length) != 0)
+            return NULL;
+        path += length;
+        directory += length;
+    }
 }
 
 /* Returns NULL for a resource that is no disk. */

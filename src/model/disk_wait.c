@@ -15,7 +15,12 @@ bool resource_may_await_disk(const struct resource *r)
 /* A start that waits only for providers has no detail. */
 static bool is_start_held_back(const struct resource *r)
 {
-    return r->o.state == RESOURCE_ONLINE_PENDING && !r->may_run && r->o.detail;
+    return r->o.state == RESOURCE_ONLINE_PENDING && !r->may_run && r->o.detail && !r->skips_disks;
+}
+
+void disk_wait_skip(const struct resource *r, bool skips)
+{
+    ((struct resource *)r)->skips_disks = skips;
 }
 
 /* Appends the disks with the directory that holds the property's path, unless one is online. A

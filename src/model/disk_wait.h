@@ -31,5 +31,7 @@ bool resource_may_await_disk(const struct resource *r);
 /* Returns whether one of the disks is starting, or is being checked. */
 bool disk_wait_ends_soon(const struct disk_wait *w);
 void disk_wait_fini(struct disk_wait *w);
+/* Lets the resource's present start pass the disks, or ends that. */
+void disk_wait_skip(const struct resource *r, bool skips);
 
 #endif

@@ -12,11 +12,12 @@
 
 #define DIRECTORY_PARAMETER "directory"
 
-/* Returns "" for a property that is missing or no string. */
+/* Returns "" for a property that is missing or no string. A command line may quote its program. */
 static const char *path_of_property(const struct property *p)
 {
     const bool is_string = p && (p->format == PROPERTY_SZ || p->format == PROPERTY_EXPAND_SZ);
-    return is_string && p->size > 0 ? p->data : "";
+    const char *value = is_string && p->size > 0 ? p->data : "";
+    return value + (*value == '"' || *value == '\'');
 }
 
 /* ---- the directories of the disks ---- */

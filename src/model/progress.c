@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "change/progress.h"
+#include "model/disk.h"
 #include "model/disk_wait.h"
 #include "model/internal.h"
 #include "model/property_effects.h"
@@ -135,6 +136,8 @@ static const struct resource *find_blocker(struct progress_search *s, const stru
 
 static char *describe_blocker(const char *word, const struct resource *r)
 {
+    if (r->o.state != RESOURCE_FAILED && resource_is_mount(r))
+        return text_format("%s the disk '%s' is offline", word, r->o.name);
     if (r->o.state != RESOURCE_FAILED)
         return text_format("%s resource '%s' was taken offline", word, r->o.name);
     return text_format("%s resource '%s' failed%s%s", word, r->o.name,

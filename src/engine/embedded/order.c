@@ -192,7 +192,7 @@ static uint32_t highest_priority(struct failover *f)
 static void find_awaited_disks(struct failover *f, const struct managed_resource *m,
                                struct disk_wait *ret)
 {
-    if (m->may_start_beneath_disk || !resource_may_await_disk(m->r))
+    if (m->r->skips_disks || !resource_may_await_disk(m->r))
         return;
     if (!f->mount_directories)
         f->mount_directories = model_list_mount_directories(f->model);
@@ -227,7 +227,7 @@ void order_apply_override(struct failover *f, const struct model_command *in)
             find_awaited_disks(f, m, &w);
         /* The client may have meant another loss, such as that by a holder of this disk. */
         if (w.disks.count > 0 && !disk_wait_ends_soon(&w))
-            m->may_start_beneath_disk = true;
+            disk_wait_skip(m->r, true);
     }
 }
 

@@ -58,9 +58,8 @@ static char *format_dependency_remedy(const struct resource *user, const struct 
 {
     _cleanup_(buffer_fini) struct buffer text = {};
     const char *name = shell_escaped(name_for_remedy(&user->o));
-    const bool must_stop =
-        disk->o.state != RESOURCE_ONLINE && user->want_online &&
-        (user->o.state == RESOURCE_ONLINE || user->o.state == RESOURCE_ONLINE_PENDING);
+    const bool must_stop = disk->o.state != RESOURCE_ONLINE && user->want_online &&
+                           user->o.state == RESOURCE_ONLINE_PENDING;
     if (must_stop)
         buffer_printf(&text, "clusport resource offline %s --wait && ", name);
     if (user->group != disk->group)
@@ -113,16 +112,24 @@ static int note_missing_dependency(const struct path_notes *n, const struct reso
     json_t *list = is_warning ? n->warnings : n->notes;
     if (!list)
         return 0;
+    /* The dependency would mount the disk over the files that the resource is using. */
+    const bool runs_beneath = user->o.state == RESOURCE_ONLINE && disk->o.state != RESOURCE_ONLINE;
+    const bool has_remedy =
+        can_depend && n->with_remedies && !runs_beneath && !resource_ignores_disk_paths(user);
     _cleanup_free_ char *remedy = format_dependency_remedy(user, disk);
-    _cleanup_free_ char *text =
-        text_format("%s has its %s on the disk %s, but does not depend on it", user->o.name,
-                    p->name, disk->o.name);
+    _cleanup_free_ char *text = text_format(
+        "%s has its %s on the disk %s, but does not depend on it%s", user->o.name, p->name,
+        disk->o.name,
+        runs_beneath && is_warning
+            ? "; it runs without that disk, whose start would hide its files: move them first, "
+              "delete the disk, or set IgnoreDiskPaths=true"
+            : "");
     if (!remedy || !text)
         return -ENOMEM;
     json_t *note =
         json_pack("{s:s, s:s++, s:n, s:s, s:n, s:s?, s:s}", "kind", "disk-dependency", "subject",
                   user->o.name, ":", disk->o.name, "node", "text", text, "time", "remedy",
-                  can_depend && n->with_remedies ? remedy : NULL, "group", user->group->o.name);
+                  has_remedy ? remedy : NULL, "group", user->group->o.name);
     return json_array_append_new(list, note) < 0 ? -ENOMEM : 0;
 }
 

@@ -68,7 +68,7 @@ class SingleMachine(CliTest):
         for option in "--dry-run", "--wait":
             result = run("group", "online", "web", option)
             self.assertIn("'page' does not start until the disk 'data' is online", result.stderr)
-        self.assertIn("resource 'data' was taken offline", result.stderr)
+        self.assertIn("the disk 'data' is offline", result.stderr)
         self.assertNotEqual(result.returncode, 0)
         self.assertEqual(self.show("page")["state"], "OnlinePending")
         self.assertIn("it starts after the disk 'data', which holds its fake", run("status").stdout)
@@ -77,6 +77,23 @@ class SingleMachine(CliTest):
         self.begin_wait()
         self.do("group online db --wait")
         self.await_state("online", "page")
+
+    def test_wait_for_an_offline_disk_is_no_start(self):
+        self.begin_wait()
+        status = self.json("status")
+        self.assertEqual([each.get("blocked_by") for each in status["groups"] if each["name"] == "web"], ["db"])
+        self.assertNotIn("starting or moving", run("status").stdout)
+
+    def test_other_spellings_of_a_path_wait_too(self):
+        for number, path in enumerate(("/srv//db", "/srv/./db/www", '\'"/srv/db/run" now\'')):
+            self.do(f"resource create page{number} --group web {DUMMY} fake={path}")
+            self.assertIn("the disk 'data' is offline", run("resource", "online", f"page{number}", "--wait").stderr, path)
+
+    def test_no_remedy_hides_the_files_of_a_running_resource(self):
+        self.begin_wait()
+        self.do("group online web --wait --accept-data-loss")
+        warning, = (w for w in json.loads(run("check", "--format", "json").stdout)["warnings"] if w["text"].startswith("page"))
+        self.assertEqual((warning.get("remedy"), "would hide its files" in warning["text"]), (None, True))
 
     def test_wait_ends_with_the_property(self):
         self.begin_wait()
