@@ -157,7 +157,7 @@ class GroupHealth:
     name: str
     id: str
     health: str  #: "whole", "degraded", "down", "offline" or "unknown": see clusport-status(1)
-    blocked_by: Optional[str] = None  #: on a single machine, the failed group that this group starts after
+    blocked_by: Optional[str] = None  #: on a single machine, the failed group, or the group of the offline disk, that it waits for
 
 
 @dataclass(frozen=True)

@@ -179,27 +179,12 @@ static const char *configured_mount_point(const struct resource *r)
     return p->data;
 }
 
-/* Compares the names in two paths. It follows no links, because the model does no I/O. */
-static bool is_mount_point_inside(const char *inner, const char *outer)
-{
-    for (;;) {
-        inner += strspn(inner, "/");
-        outer += strspn(outer, "/");
-        const size_t length = strcspn(outer, "/");
-        if (length == 0)
-            return *inner != '\0';
-        if (strcspn(inner, "/") != length || strncmp(inner, outer, length) != 0)
-            return false;
-        inner += length;
-        outer += length;
-    }
-}
-
 bool disk_is_nested_in(const struct resource *inner, const struct resource *outer)
 {
     const char *outside = configured_mount_point(outer);
     const char *inside = outside ? configured_mount_point(inner) : NULL;
-    return inside && is_mount_point_inside(inside, outside);
+    const char *rest = inside ? path_within(inside, outside) : NULL;
+    return rest && strcmp(rest, ".") != 0;
 }
 
 /* ---- one disk, one owner ---- */
