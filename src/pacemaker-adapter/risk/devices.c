@@ -99,39 +99,42 @@ static bool is_unlisted(const struct device_search *s, const struct cib_resource
            !read_device_parameter(s, device, executor, agent->hosts_parameter);
 }
 
-static bool does_fencer_agree(const struct device_search *s, const struct cib_resource *device)
+static bool has_host(const json_t *hosts, const char *name)
 {
-    const json_t *answer = json_object_get(s->view->fencer_answers, s->target->name),
-                 *verdict = json_object_get(answer, device->id);
-    const char *name = obstacle_resource_name(device);
-    if (!answer || json_is_true(verdict))
+    for (size_t i = 0; i < json_array_size(hosts); i++)
+        if (g_ascii_strcasecmp(json_string_value(json_array_get(hosts, i)), name) == 0)
+            return true;
+    return false;
+}
+
+static bool does_fencer_agree(const struct device_search *s, const struct cib_resource *device,
+                              const struct cib_node *executor)
+{
+    const json_t *hosts = json_object_get(s->view->fencer_answers, device->id);
+    const char *name = obstacle_resource_name(device), *target = s->target->name;
+    if (!hosts || has_host(hosts, target) ||
+        names_host(read_device_parameter(s, device, executor, "pcmk_host_map"), true, target))
         return true;
-    if (verdict) {
+    if (json_is_array(hosts)) {
         g_autofree char *remedy = g_strdup_printf(
-            "Check that the device answers 'stonith_admin --list-targets %s'. If it has other "
-            "names for the nodes, set its pcmk_host_map.",
+            "'stonith_admin --list-targets %s' shows them. If it has other names for the nodes, "
+            "set its pcmk_host_map.",
             shell_escaped(device->id));
         reason_add(s->reasons, (struct risk_reason){.kind = "fencing", .remedy = remedy},
-                   "the fence device %s does not report %s as one of its hosts", name,
-                   s->target->name);
+                   "the fence device %s does not report %s as one of its hosts", name, target);
         return false;
     }
-    if (!s->doubts)
-        return false;
-    /* A device that the leader may not use is as good as any other, so that is only a hint. */
-    const bool is_silent = json_is_null(answer);
-    reason_add(
-        s->doubts,
-        (struct risk_reason){.kind = "fencing",
-                             .subject = device->id,
-                             .is_hint = !is_silent,
-                             .remedy = is_silent ? "Check the device, or set its pcmk_host_list or "
-                                                   "pcmk_host_map."
-                                                 : "Set its pcmk_host_list or pcmk_host_map."},
-        "it is unknown which nodes the fence device %s can fence: %s", name,
-        is_silent ? "Pacemaker's fencer has not answered"
-                  : "the node of the ClusPort leader may not use it, and so cannot ask it");
-    return true;
+    /* A device that cannot be asked may be as good as any other, so that is only a hint. */
+    if (s->doubts)
+        reason_add(
+            s->doubts,
+            (struct risk_reason){.kind = "fencing",
+                                 .subject = device->id,
+                                 .is_hint = true,
+                                 .remedy = "Set its pcmk_host_list or pcmk_host_map."},
+            "it is unknown which nodes the fence device %s can fence: it has not listed them",
+            name);
+    return s->doubts != NULL;
 }
 
 /* Returns why a device cannot fence a node that has lost its power, or NULL. */
@@ -184,7 +187,7 @@ static bool can_use_device(const struct device_search *s, const struct obstacle_
         reason_add_obstacle(s->reasons, s->view, r, executor, o);
         is_usable = false;
     }
-    return is_usable && (!is_unlisted(s, r, executor) || does_fencer_agree(s, r));
+    return is_usable && (!is_unlisted(s, r, executor) || does_fencer_agree(s, r, executor));
 }
 
 static bool can_execute(const struct device_search *s, const struct cib_node *n)
@@ -321,28 +324,36 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
     return false;
 }
 
-char *devices_describe_unlisted(const struct cluster_state *state, const xmlNode *cib)
+static json_t *describe_unlisted_device(const struct device_search *s, const struct cib_resource *r)
 {
+    const char *check = read_device_parameter(s, r, &s->view->state->nodes[0], "pcmk_host_check");
+    xmlBuffer *text = xmlBufferCreate();
+    if (!text)
+        abort();
+    xmlNodeDump(text, s->view->cib->doc, (xmlNode *)r->xml, 0, 0);
+    if (r->template_)
+        xmlNodeDump(text, s->view->cib->doc, (xmlNode *)r->template_, 0, 0);
+    json_t *device = json_must(json_pack("{s:s, s:b}", "xml", (const char *)xmlBufferContent(text),
+                                         "may_list", g_strcmp0(check, "status") != 0));
+    xmlBufferFree(text);
+    return device;
+}
+
+json_t *devices_find_unlisted(const struct cluster_state *state, const xmlNode *cib)
+{
+    json_t *found = json_must(json_object());
     if (!state->fencing || state->node_count == 0)
-        return NULL;
+        return found;
     g_autoptr(GArray) devices = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     struct device_search s = {.view = &(struct risk_view){.state = state, .cib = cib},
                               .devices = devices};
     collect_devices(&s, cib_first(cib_first(cib, "configuration"), "resources"));
-    xmlBuffer *text = xmlBufferCreate();
-    if (!text)
-        abort();
     NEEDS_FOREACH (device, devices) {
         const struct cib_resource *r = &device->resource;
-        if (!r->wanted || !is_unlisted(&s, r, &state->nodes[0]))
-            continue;
-        xmlNodeDump(text, cib->doc, (xmlNode *)r->xml, 0, 0);
-        if (r->template_)
-            xmlNodeDump(text, cib->doc, (xmlNode *)r->template_, 0, 0);
+        if (r->wanted && is_unlisted(&s, r, &state->nodes[0]))
+            json_set_value(found, r->id, describe_unlisted_device(&s, r));
     }
-    char *all = xmlBufferLength(text) > 0 ? g_strdup((const char *)xmlBufferContent(text)) : NULL;
-    xmlBufferFree(text);
-    return all;
+    return found;
 }
 
 /* ---- a fence race ---- */

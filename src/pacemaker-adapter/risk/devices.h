@@ -14,9 +14,9 @@
 bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
                        const struct cib_node *lost, json_t *reasons, json_t *doubts);
 
-/* Returns a string that changes with the configuration of the unlisted devices, or NULL if the
- * cluster uses none. The caller frees it. */
-char *devices_describe_unlisted(const struct cluster_state *state, const xmlNode *cib);
+/* Returns an object with an entry for the id of each unlisted device that the cluster uses. It has
+ * the device's "xml", and "may_list" unless the fencer asks it about single nodes. */
+json_t *devices_find_unlisted(const struct cluster_state *state, const xmlNode *cib);
 
 /* Returns whether two nodes that lose their link would switch each other off at the same moment. */
 bool devices_can_race(const struct risk_view *view);

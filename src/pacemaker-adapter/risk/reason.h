@@ -16,9 +16,8 @@ struct risk_view {
     const struct cluster_state *state;
     const xmlNode *cib;
     const json_t *memory; /* see patches.h; may be NULL */
-    /* This maps the name of a node to what the fencer has said about it: null for no answer, or an
-     * object that says for each device of the fencer whether it can fence that node. A node that
-     * was not asked about has no entry. It may be NULL. */
+    /* This maps the id of an unlisted fence device to the names of its hosts, or to null if the
+     * fencer has not named them. It is NULL where there is no fencer, as for files. */
     const json_t *fencer_answers;
     enum risk_editor editor;
     bool is_two_node;             /* Corosync gives each of two nodes quorum on its own */

@@ -10,13 +10,13 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/devices.h"
 
-/* A question is two runs of stonith_admin. The first lists the devices that this node may use, and
- * the second those of them that can fence the target. */
+/* A question is `stonith_admin --list-targets DEVICE`, which takes its turn at the device as a
+ * monitor does. `--list NODE` would do harm: it runs the agent beside a fencing, which a device
+ * with a single session then refuses, and its timeout switches the device to another host check. */
 
-/* The fencer reports an agent's timeout as "cannot fence", so our own limit has to come first. */
-#define ANSWER_SECONDS 20
-#define REFRESH_MS 3600000 /* a node for which there is a device is asked about again after this */
-#define DOUBT_MS 300000    /* the same for the other nodes */
+#define ANSWER_SECONDS 10
+#define FIRST_RETRY_MS 60000 /* after no answer; the time doubles up to REFRESH_MS */
+#define REFRESH_MS 3600000
 
 struct fence_query {
     const struct cluster_snapshot *snapshot;
@@ -24,15 +24,15 @@ struct fence_query {
     void (*changed)(void *context);
     void *context;
 
-    char *devices;   /* the configuration to which the answers belong, or NULL */
+    json_t *devices; /* the result of devices_find_unlisted() to which the answers belong */
+    json_t *nodes;   /* the names of the nodes that have been up since the answers, as keys */
     json_t *answers; /* see risk_view.fencer_answers */
-    json_t *due_ms;  /* maps each node that has been asked about to the time of the next question */
+    json_t *rounds;  /* maps each device that has been asked to its "due_ms" and "delay_ms" */
     bool is_active, has_news;
     guint timer;
 
     struct {
-        char *node;     /* NULL if no question is under way */
-        json_t *answer; /* NULL during the first run */
+        char *device; /* NULL if no question is under way */
         bool is_obsolete;
         GPid pid;
         int output;
@@ -40,91 +40,7 @@ struct fence_query {
     } question;
 };
 
-static void on_stonith_admin_exited(GPid pid, gint status, gpointer query);
-
 /* ---- one question ---- */
-
-static gboolean on_stonith_admin_limit(gpointer query)
-{
-    struct fence_query *q = query;
-    q->question.limit = 0;
-    kill(q->question.pid, SIGKILL);
-    return G_SOURCE_REMOVE;
-}
-
-static bool run_stonith_admin(struct fence_query *q, const char *option)
-{
-    const char *argv[] = {"stonith_admin", option, "--timeout=" G_STRINGIFY(ANSWER_SECONDS),
-                          "--output-as=xml", NULL};
-    const int output = memfd_create("fencer", MFD_CLOEXEC);
-    if (output < 0)
-        return false;
-    if (!g_spawn_async_with_fds(NULL, (gchar **)argv, NULL,
-                                G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
-                                    G_SPAWN_STDERR_TO_DEV_NULL,
-                                NULL, NULL, &q->question.pid, -1, output, -1, NULL)) {
-        close(output);
-        return false;
-    }
-    q->question.output = output;
-    q->question.limit = g_timeout_add(ANSWER_SECONDS * 1000, on_stonith_admin_limit, q);
-    q->question.exit = g_child_watch_add(q->question.pid, on_stonith_admin_exited, q);
-    return true;
-}
-
-/* Gives each listed device this value in the answer. Returns false if the output is no XML. */
-static bool read_listed_devices(int output, json_t *answer, bool value)
-{
-    g_autoptr(GMappedFile) file = g_mapped_file_new_from_fd(output, FALSE, NULL);
-    const size_t size = file ? g_mapped_file_get_length(file) : 0;
-    xmlDoc *doc = NULL;
-    if (size == 0 || cib_parse(g_mapped_file_get_contents(file), size, &doc) != 0)
-        return false;
-    CIB_FOREACH (item, cib_first(xmlDocGetRootElement(doc), "list"), "item") {
-        char *id = (char *)xmlNodeGetContent(item);
-        if (!id)
-            abort();
-        id[strcspn(id, ":")] = '\0'; /* the instances of a unique clone have numbers */
-        json_set_value(answer, id, json_boolean(value));
-        xmlFree(id);
-    }
-    xmlFreeDoc(doc);
-    return true;
-}
-
-static bool names_a_device(json_t *answer)
-{
-    for (void *i = json_object_iter(answer); i; i = json_object_iter_next(answer, i))
-        if (json_is_true(json_object_iter_value(i)))
-            return true;
-    return false;
-}
-
-static void keep_fencer_answer(struct fence_query *q, const char *node, json_t *answer)
-{
-    q->has_news |=
-        !json_object_get(q->due_ms, node) || !json_equal(json_object_get(q->answers, node), answer);
-    json_set_value(q->answers, node, json_incref(answer));
-    json_set_value(
-        q->due_ms, node,
-        json_integer(adapter_now_ms() + (names_a_device(answer) ? REFRESH_MS : DOUBT_MS)));
-}
-
-static int64_t read_due_ms(const struct fence_query *q, const char *node)
-{
-    return json_integer_value(json_object_get(q->due_ms, node));
-}
-
-/* The other nodes that are due share the silence, or a device that hangs would be kept busy. */
-static void keep_fencer_silence(struct fence_query *q)
-{
-    const char *node;
-    json_t *answer;
-    json_object_foreach (q->answers, node, answer) {
-        if (read_due_ms(q, node) <= adapter_now_ms())
-            keep_fencer_answer(q, node, json_null());
-    }
-}
 
 static gboolean on_fence_query_timer(gpointer query)
 {
@@ -133,7 +49,7 @@ static gboolean on_fence_query_timer(gpointer query)
     cib_connection_update(q->connection);
     if (q->is_active)
         fence_query_update(q);
-    if (q->has_news && !q->question.node) {
+    if (q->has_news && !q->question.device) {
         q->has_news = false;
         q->changed(q->context);
     }
@@ -146,56 +62,119 @@ static void set_fence_query_timer(struct fence_query *q, int64_t delay_ms)
     q->timer = g_timeout_add((guint)delay_ms, on_fence_query_timer, q);
 }
 
-static void end_fencer_question(struct fence_query *q, bool is_answered)
+/* Returns the names in the tool's output, or JSON's null if that is no XML. */
+static json_t *read_listed_hosts(int output)
 {
-    g_autofree char *node = TAKE_PTR(q->question.node);
-    json_auto_t *answer = TAKE_PTR(q->question.answer);
+    g_autoptr(GMappedFile) file = g_mapped_file_new_from_fd(output, FALSE, NULL);
+    const size_t size = file ? g_mapped_file_get_length(file) : 0;
+    xmlDoc *doc = NULL;
+    if (size == 0 || cib_parse(g_mapped_file_get_contents(file), size, &doc) != 0)
+        return json_null();
+    json_t *hosts = json_must(json_array());
+    CIB_FOREACH (item, cib_first(xmlDocGetRootElement(doc), "list"), "item") {
+        char *name = (char *)xmlNodeGetContent(item);
+        if (json_array_append_new(hosts, json_string(name)) < 0)
+            abort();
+        xmlFree(name);
+    }
+    xmlFreeDoc(doc);
+    return hosts;
+}
+
+static int64_t read_round_number(const struct fence_query *q, const char *device, const char *name)
+{
+    return json_integer_value(json_object_get(json_object_get(q->rounds, device), name));
+}
+
+static void keep_fencer_answer(struct fence_query *q, const char *device, json_t *answer)
+{
+    const int64_t retry_ms =
+        CLAMP(2 * read_round_number(q, device, "delay_ms"), FIRST_RETRY_MS, REFRESH_MS);
+    const int64_t delay_ms = json_is_null(answer) ? retry_ms : REFRESH_MS;
+    q->has_news |= !json_object_get(q->rounds, device) ||
+                   !json_equal(json_object_get(q->answers, device), answer);
+    json_set_value(q->answers, device, json_incref(answer));
+    json_set_value(
+        q->rounds, device,
+        json_must(json_pack("{s:I, s:I}", "due_ms", (json_int_t)(adapter_now_ms() + delay_ms),
+                            "delay_ms", (json_int_t)(json_is_null(answer) ? delay_ms : 0))));
+}
+
+static void end_fencer_question(struct fence_query *q, json_t *answer)
+{
+    g_autofree char *device = TAKE_PTR(q->question.device);
     if (q->question.is_obsolete)
         q->has_news = true; /* a forecast may wait for this end */
-    else if (is_answered)
-        keep_fencer_answer(q, node, answer);
     else
-        keep_fencer_silence(q);
+        keep_fencer_answer(q, device, answer);
     set_fence_query_timer(q, 0);
 }
 
 static void on_stonith_admin_exited(GPid pid, gint status, gpointer query)
 {
     struct fence_query *q = query;
-    const bool is_first = !q->question.answer;
     g_spawn_close_pid(pid);
     g_clear_handle_id(&q->question.limit, g_source_remove);
     q->question.exit = 0;
-    if (is_first)
-        q->question.answer = json_must(json_object());
-    const bool is_read =
-        status == 0 && read_listed_devices(q->question.output, q->question.answer, !is_first);
+    json_auto_t *answer = status == 0 ? read_listed_hosts(q->question.output) : json_null();
     close(q->question.output);
-    g_autofree char *option = g_strconcat("--list=", q->question.node, NULL);
-    if (!is_first || !is_read || q->question.is_obsolete)
-        end_fencer_question(q, is_read);
-    else if (!run_stonith_admin(q, option))
-        end_fencer_question(q, false);
+    end_fencer_question(q, answer);
+}
+
+static gboolean on_stonith_admin_limit(gpointer query)
+{
+    struct fence_query *q = query;
+    q->question.limit = 0;
+    kill(q->question.pid, SIGKILL);
+    return G_SOURCE_REMOVE;
+}
+
+static void begin_fencer_question(struct fence_query *q, const char *device)
+{
+    g_autofree char *option = g_strconcat("--list-targets=", device, NULL);
+    const char *argv[] = {"stonith_admin", option, "--timeout=" G_STRINGIFY(ANSWER_SECONDS),
+                          "--output-as=xml", NULL};
+    q->question.device = g_strdup(device);
+    q->question.is_obsolete = false;
+    q->question.output = memfd_create("fencer", MFD_CLOEXEC);
+    if (q->question.output >= 0 &&
+        g_spawn_async_with_fds(NULL, (gchar **)argv, NULL,
+                               G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
+                                   G_SPAWN_STDERR_TO_DEV_NULL,
+                               NULL, NULL, &q->question.pid, -1, q->question.output, -1, NULL)) {
+        q->question.limit = g_timeout_add(2 * ANSWER_SECONDS * 1000, on_stonith_admin_limit, q);
+        q->question.exit = g_child_watch_add(q->question.pid, on_stonith_admin_exited, q);
+        return;
+    }
+    if (q->question.output >= 0)
+        close(q->question.output);
+    end_fencer_question(q, json_null());
 }
 
 /* ---- when to ask ---- */
 
-static void forget_fencer_answer(struct fence_query *q, const char *node)
+/* A device may not list a node that is off, so the answers also end when a node has joined. */
+static void forget_outdated_answers(struct fence_query *q)
 {
-    json_object_del(q->answers, node);
-    json_object_del(q->due_ms, node);
-    q->question.is_obsolete |= g_strcmp0(q->question.node, node) == 0;
-}
-
-static void follow_fence_devices(struct fence_query *q)
-{
-    g_autofree char *devices = devices_describe_unlisted(q->snapshot->state, q->snapshot->tree);
-    if (g_strcmp0(devices, q->devices) == 0)
+    const struct cluster_state *s = q->snapshot->state;
+    json_t *devices = devices_find_unlisted(s, q->snapshot->tree);
+    json_t *nodes = json_must(json_object());
+    bool is_outdated = !json_equal(devices, q->devices);
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        const bool is_known = json_object_get(q->nodes, n->name);
+        if (n->kind == CIB_NODE_GUEST || (!n->online && !(n->unclean && is_known)))
+            continue;
+        is_outdated |= !is_known;
+        json_set_value(nodes, n->name, json_true());
+    }
+    json_decref(q->devices);
+    json_decref(q->nodes);
+    q->devices = devices;
+    q->nodes = nodes;
+    if (!is_outdated)
         return;
-    g_free(q->devices);
-    q->devices = TAKE_PTR(devices);
     json_object_clear(q->answers);
-    json_object_clear(q->due_ms);
+    json_object_clear(q->rounds);
     q->question.is_obsolete = true;
 }
 
@@ -207,25 +186,19 @@ static bool is_fencing_due(const struct cluster_state *s)
     return false;
 }
 
-/* Returns the name of the node whose question is due first, or NULL. A device may not know a node
- * that is off, so that one is asked about when it is back. */
-static const char *follow_fencing_targets(struct fence_query *q)
+/* Returns the device whose question is due first, or NULL. */
+static const char *choose_device_to_ask(struct fence_query *q)
 {
-    const struct cluster_state *s = q->snapshot->state;
-    const bool may_ask = q->devices && !is_fencing_due(s);
-    const char *next = NULL;
-    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
-        const bool is_new = !json_object_get(q->due_ms, n->name);
-        if (n->kind == CIB_NODE_GUEST || (!n->online && !n->unclean) || (is_new && !may_ask)) {
-            forget_fencer_answer(q, n->name);
-            continue;
-        }
-        if (is_new)
-            json_set_value(q->answers, n->name, json_null());
-        if (may_ask && (!next || read_due_ms(q, n->name) < read_due_ms(q, next)))
-            next = n->name;
+    const char *id, *next = NULL;
+    const json_t *device;
+    json_object_foreach (q->devices, id, device) {
+        if (!json_object_get(q->answers, id))
+            json_set_value(q->answers, id, json_null());
+        if (json_is_true(json_object_get(device, "may_list")) &&
+            (!next || read_round_number(q, id, "due_ms") < read_round_number(q, next, "due_ms")))
+            next = id;
     }
-    return next;
+    return is_fencing_due(q->snapshot->state) ? NULL : next;
 }
 
 void fence_query_update(struct fence_query *q)
@@ -233,19 +206,15 @@ void fence_query_update(struct fence_query *q)
     q->is_active = true;
     if (!q->snapshot->state)
         return;
-    follow_fence_devices(q);
-    const char *node = follow_fencing_targets(q);
-    if (!node || q->question.node)
+    forget_outdated_answers(q);
+    const char *device = choose_device_to_ask(q);
+    if (!device || q->question.device)
         return;
-    const int64_t delay_ms = read_due_ms(q, node) - adapter_now_ms();
-    if (delay_ms > 0) {
+    const int64_t delay_ms = read_round_number(q, device, "due_ms") - adapter_now_ms();
+    if (delay_ms > 0)
         set_fence_query_timer(q, q->has_news ? 0 : delay_ms);
-        return;
-    }
-    q->question.node = g_strdup(node);
-    q->question.is_obsolete = false;
-    if (!run_stonith_admin(q, "--list-registered"))
-        end_fencer_question(q, false);
+    else
+        begin_fencer_question(q, device);
 }
 
 void fence_query_pause(struct fence_query *q)
@@ -255,7 +224,8 @@ void fence_query_pause(struct fence_query *q)
 
 bool fence_query_is_awaited(const struct fence_query *q)
 {
-    return json_object_size(q->answers) > json_object_size(q->due_ms);
+    return q->question.device &&
+           (q->question.is_obsolete || !json_object_get(q->rounds, q->question.device));
 }
 
 const json_t *fence_query_answers(const struct fence_query *q)
@@ -273,23 +243,23 @@ struct fence_query *fence_query_create(const struct cluster_snapshot *snapshot,
                               .changed = changed,
                               .context = context,
                               .answers = json_must(json_object()),
-                              .due_ms = json_must(json_object())};
+                              .rounds = json_must(json_object())};
     return q;
 }
 
 void fence_query_destroy(struct fence_query *q)
 {
-    if (q->question.node) {
+    if (q->question.device) {
         kill(q->question.pid, SIGKILL);
         close(q->question.output);
     }
     g_clear_handle_id(&q->question.exit, g_source_remove);
     g_clear_handle_id(&q->question.limit, g_source_remove);
     g_clear_handle_id(&q->timer, g_source_remove);
-    json_decref(q->question.answer);
+    json_decref(q->devices);
+    json_decref(q->nodes);
     json_decref(q->answers);
-    json_decref(q->due_ms);
-    g_free(q->question.node);
-    g_free(q->devices);
+    json_decref(q->rounds);
+    g_free(q->question.device);
     g_free(q);
 }

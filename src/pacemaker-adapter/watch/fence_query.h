@@ -4,8 +4,8 @@
 
 #include "pacemaker-adapter/io/cib_connection.h"
 
-/* Asks this node's fencer which devices can fence each node, if the CIB does not say it. The fencer
- * then runs the devices' agents, and a device does one thing at a time. So there is one question at
+/* Asks this node's fencer for the hosts of each device, if the CIB does not say them. The fencer
+ * then runs the device's agent, and a device does one thing at a time. So there is one question at
  * a time, seldom, and none while a node waits for its fencing. */
 struct fence_query;
 
@@ -20,7 +20,7 @@ void fence_query_destroy(struct fence_query *q);
 void fence_query_update(struct fence_query *q);
 void fence_query_pause(struct fence_query *q);
 
-/* Returns whether the first answer about a node is still to come. */
+/* Returns whether the first answer about a device is still to come. */
 bool fence_query_is_awaited(const struct fence_query *q);
 /* Returns risk_view.fencer_answers. */
 const json_t *fence_query_answers(const struct fence_query *q);

@@ -10,15 +10,14 @@
 
 #include "support/test.h"
 
-/* A script stands for stonith_admin. It notes its questions, knows no device for node2, and fails
- * while the file "silent" exists. */
+/* A script stands for stonith_admin. It notes its questions, lists only node1, and fails while the
+ * file "silent" exists. */
 
 #define TOOL                                                                                       \
     "#!/bin/sh\n"                                                                                  \
-    "[ $1 = --list-registered ] || printf '%s ' ${1#*=} >>asked\n"                                 \
-    "[ $1 = --list-registered ] || [ ! -e silent ] || exit 1\n"                                    \
-    "[ $1 = --list=node2 ] || item='<item name=\"device\">power</item>'\n"                         \
-    "echo \"<pacemaker-result><list>$item</list></pacemaker-result>\"\n"
+    "printf '%s ' ${1#--list-targets=} >>asked\n"                                                  \
+    "[ ! -e silent ] || exit 1\n"                                                                  \
+    "echo '<pacemaker-result><list><item>node1</item></list></pacemaker-result>'\n"
 #define UP "in_ccm='true' crmd='online' join='member' expected='member'"
 #define OFF "in_ccm='false' crmd='offline' join='down' expected='down'"
 #define LOST "in_ccm='false' crmd='offline' join='down' expected='member'"
@@ -51,7 +50,7 @@ static void set_cib(const char *parameter, const char *second_node)
         "<cib have-quorum='1' dc-uuid='1'><configuration><crm_config/><nodes>"
         "<node id='1' uname='node1'/><node id='2' uname='node2'/></nodes><resources>"
         "<primitive id='power' class='stonith' type='fence_power'><instance_attributes id='a'>"
-        "<nvpair id='b' name='%s' value='node1'/></instance_attributes></primitive></resources>"
+        "<nvpair id='b' name='%s' value='status'/></instance_attributes></primitive></resources>"
         "<constraints/></configuration><status><node_state id='1' uname='node1' " UP "/>"
         "<node_state id='2' uname='node2' %s/></status></cib>",
         parameter, second_node);
@@ -60,15 +59,15 @@ static void set_cib(const char *parameter, const char *second_node)
     assert_int_equal(cib_state_create(snapshot.tree, 1, &snapshot.state), 0);
 }
 
-/* Lets the time pass, and checks about which nodes the fencer is asked then. Questions are
+/* Lets the time pass, and checks about which devices the fencer is asked then. Questions are
  * expected only where their answers are news, because nothing else tells their end. */
-static void expect_questions(int minutes, const char *nodes, const char *answers)
+static void expect_questions(int minutes, const char *devices, const char *answers)
 {
     const int changes_before = change_count;
     adapter_set_clock(clock_ms += minutes * MINUTE_MS);
     assert_true(g_file_set_contents("asked", "", 0, NULL));
     fence_query_update(query);
-    while (*nodes && change_count == changes_before)
+    while (*devices && change_count == changes_before)
         g_main_context_iteration(NULL, TRUE);
     /* The process has no child, so no other question is under way. */
     assert_int_equal(waitid(P_ALL, 0, &(siginfo_t){0}, WEXITED | WNOHANG | WNOWAIT), -1);
@@ -76,24 +75,28 @@ static void expect_questions(int minutes, const char *nodes, const char *answers
 
     g_autofree char *asked = NULL;
     assert_true(g_file_get_contents("asked", &asked, NULL, NULL));
-    assert_string_equal(g_strchomp(asked), nodes);
+    assert_string_equal(g_strchomp(asked), devices);
     char *got = json_dumps(fence_query_answers(query), JSON_COMPACT | JSON_SORT_KEYS);
     assert_string_equal(g_strdelimit(got, "\"", '\''), answers);
     free(got);
 }
 
-#define FIRST "{'node1':{'power':true}}"
-#define BOTH "{'node1':{'power':true},'node2':{'power':false}}"
+#define LISTED "{'power':['node1']}"
+#define UNKNOWN "{'power':null}"
 
 static void test_only_a_change_of_devices_or_nodes_is_asked_about(void **)
 {
     set_cib("ip", OFF);
-    expect_questions(0, "node1", FIRST);
-    expect_questions(59, "", FIRST);
+    expect_questions(0, "power", LISTED);
+    expect_questions(59, "", LISTED);
     set_cib("ip", UP);
-    expect_questions(0, "node2", BOTH);
+    expect_questions(0, "power", LISTED);
     set_cib("port", UP);
-    expect_questions(0, "node1 node2", BOTH);
+    expect_questions(0, "power", LISTED);
+    set_cib("port", OFF);
+    expect_questions(0, "", LISTED);
+    set_cib("pcmk_host_check", UP);
+    expect_questions(0, "", UNKNOWN);
     set_cib("pcmk_host_list", UP);
     expect_questions(0, "", "{}");
 }
@@ -101,21 +104,21 @@ static void test_only_a_change_of_devices_or_nodes_is_asked_about(void **)
 static void test_nothing_is_asked_before_a_fencing(void **)
 {
     set_cib("ip", LOST);
-    expect_questions(0, "", "{}");
+    expect_questions(0, "", UNKNOWN);
     set_cib("ip", UP);
-    expect_questions(0, "node1 node2", BOTH);
+    expect_questions(0, "power", LISTED);
     set_cib("ip", LOST);
-    expect_questions(120, "", BOTH);
+    expect_questions(120, "", LISTED);
 }
 
-static void test_a_silent_fencer_gets_one_question_in_five_minutes(void **)
+static void test_a_silent_device_is_asked_again_after_a_minute(void **)
 {
     assert_true(g_file_set_contents("silent", "", 0, NULL));
     set_cib("ip", UP);
-    expect_questions(0, "node1", "{'node1':null,'node2':null}");
+    expect_questions(0, "power", UNKNOWN);
     assert_int_equal(unlink("silent"), 0);
-    expect_questions(4, "", "{'node1':null,'node2':null}");
-    expect_questions(1, "node1 node2", BOTH);
+    expect_questions(0, "", UNKNOWN);
+    expect_questions(1, "power", LISTED);
 }
 
 static int create_query(void **)
@@ -152,7 +155,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         QUERY_TEST(test_only_a_change_of_devices_or_nodes_is_asked_about),
         QUERY_TEST(test_nothing_is_asked_before_a_fencing),
-        QUERY_TEST(test_a_silent_fencer_gets_one_question_in_five_minutes),
+        QUERY_TEST(test_a_silent_device_is_asked_again_after_a_minute),
     };
     return cmocka_run_group_tests(tests, install_tool, remove_tool);
 }

@@ -319,22 +319,21 @@ class Risks(unittest.TestCase):
 
     def test_the_fencer_knows_the_hosts_of_a_device_without_a_list(self):
         def judge(sketch, answer):
-            found = assess(FENCED + sketch, answers={"node1": answer})
+            found = assess(FENCED + sketch, answers={"power": answer})
             group, = found["groups"]
             return group["outcome"], [each["text"] for each in group["reasons"]], [each.get("hint", False) for each in found["warnings"]]
         refused = ["no working fence device is left for node1", "the fence device power does not report node1 as one of its hosts"]
-        unknown = "it is unknown which nodes the fence device power can fence: "
+        unknown = "it is unknown which nodes the fence device power can fence: it has not listed them"
         listed = device("plug", pcmk_host_list="node1")
         for sketch, answer, *expected in [
-            (device(), {"power": True}, "moves", [], []),
-            (device(), {"power": False}, "stays-down", refused, []),
-            (device(pcmk_host_map="node1:vm1", pcmk_host_check="dynamic-list"), {"power": False}, "stays-down", refused, []),
+            (device(), ["vm2", "NODE1"], "moves", [], []),
+            (device(), ["vm1"], "stays-down", refused, []),
+            (device(pcmk_host_map="node1:vm1", pcmk_host_check="dynamic-list"), ["vm1"], "moves", [], []),
             (device(pcmk_host_check="none"), None, "moves", [], []),
-            (device() + listed, {"power": False}, "moves", [], []),
+            (device() + listed, [], "moves", [], []),
             (device() + listed, None, "moves", [], []),
-            (device(), None, "unknown", [unknown + "Pacemaker's fencer has not answered"], [False]),
-            (device() + listed + levels("target=node1 devices=plug,power"), None, "unknown", [unknown + "Pacemaker's fencer has not answered"], [False]),
-            (device(), {}, "unknown", [unknown + "the node of the ClusPort leader may not use it, and so cannot ask it"], [True]),
+            (device(), None, "unknown", [unknown], [True]),
+            (device() + listed + levels("target=node1 devices=plug,power"), None, "unknown", [unknown], [True]),
         ]:
             with self.subTest(sketch, answer=answer):
                 self.assertEqual(list(judge(sketch, answer)), expected)
