@@ -17,7 +17,8 @@
 
 /* The strays are a JSON object {NODE: {RESOURCE: stray}}, by the node's name and the resource's id.
  * A stray has the "sequence" of the resource's state, the "time" when it was first found, and the
- * names of the running "units" and "triggers". */
+ * names of the running "units" and "triggers". It has "needed_by" if systemd would stop that other
+ * unit along with them. */
 
 #define STOP_TIMEOUT_USEC 30000000 /* the library gives up after a minute */
 
@@ -72,6 +73,17 @@ static const json_t *find_known_stray(const struct survey *s, const char *node, 
                                                                                             : NULL;
 }
 
+/* Returns the name of a running unit that requires the first one and is no part of it, or NULL. */
+static const char *find_needing_unit(const json_t *walk)
+{
+    for (size_t i = 1; i < json_array_size(walk); i++) {
+        const json_t *unit = json_array_get(walk, i);
+        if (unit_is_aside(unit) && !unit_is_down(unit) && !units_have_trigger(walk, unit))
+            return json_text_field(unit, "name");
+    }
+    return NULL;
+}
+
 /* A unit that is another resource, or a part of one, runs because the cluster wants it to. */
 static void add_stray_if_running(struct survey *s, const struct node *n, const struct resource *r,
                                  const json_t *index, const json_t *walk)
@@ -85,7 +97,7 @@ static void add_stray_if_running(struct survey *s, const struct node *n, const s
             continue;
         if (units_have_trigger(walk, unit))
             survey_note_result(s, json_array_append_new(triggers, json_string(name)));
-        else if (i == 0 || (kind && strcmp(kind, ".service") == 0))
+        else if (i == 0 || (!unit_is_aside(unit) && kind && strcmp(kind, ".service") == 0))
             survey_note_result(s, json_array_append_new(units, json_string(name)));
     }
     if (json_array_size(units) == 0)
@@ -93,9 +105,10 @@ static void add_stray_if_running(struct survey *s, const struct node *n, const s
     const json_t *known = find_known_stray(s, n->o.name, r->o.id);
     char now[RFC3339_SIZE];
     rfc3339_format_ms(clock_now_ns(CLOCK_REALTIME), now);
-    json_t *stray = json_pack("{s:I, s:s, s:O, s:O}", "sequence", (json_int_t)r->o.state_sequence,
-                              "time", known ? json_text_field(known, "time") : now, "units", units,
-                              "triggers", triggers);
+    json_t *stray =
+        json_pack("{s:I, s:s, s:O, s:O, s:s*}", "sequence", (json_int_t)r->o.state_sequence, "time",
+                  known ? json_text_field(known, "time") : now, "units", units, "triggers",
+                  triggers, "needed_by", find_needing_unit(walk));
     survey_note_result(s,
                        json_object_set_new(json_object_get(s->strays, n->o.name), r->o.id, stray));
 }
@@ -204,6 +217,10 @@ static const char *name_first_unit(const json_t *stray)
 static char *advise_on_stray(const struct resource *r, const struct node *n, const json_t *stray)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
+    if (json_object_get(stray, "needed_by"))
+        return text_format("%s requires it, and would stop with it. Stop that first, or let the "
+                           "cluster run both.",
+                           json_text_field(stray, "needed_by"));
     if (r->o.state == RESOURCE_OFFLINE)
         return text_format("To stop it: clusport resource offline %s",
                            shell_escaped_name(r->o.name));
@@ -301,6 +318,15 @@ static void on_strays_stopped(struct survey *s)
     end_stray_stop(stop, code);
 }
 
+static void warn_of_needed_stray(const struct stray_stop *stop, const json_t *stray)
+{
+    _cleanup_free_ char *text =
+        text_format("%s keeps running, because %s requires it", name_first_unit(stray),
+                    json_text_field(stray, "needed_by"));
+    if (text) /* the status has the same warning */
+        request_add_warning(stop->request, text);
+}
+
 static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *of_node)
 {
     json_auto_t *names = json_array();
@@ -311,6 +337,11 @@ static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *
         const struct resource *r =
             find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
         if (!r) {
+            json_object_del(of_node, id);
+            continue;
+        }
+        if (json_object_get(stray, "needed_by")) {
+            warn_of_needed_stray(s->context, stray);
             json_object_del(of_node, id);
             continue;
         }
