@@ -6,7 +6,7 @@ from typing import List, NamedTuple, Tuple
 
 from .item import MIGRATED, STUCK, Item, Json
 from .outbox import Message
-from .symptoms import Symptom, find_forecast, find_symptoms, is_condition
+from .symptoms import Symptom, adds_nothing_to_incidents, find_forecast, find_symptoms, is_condition
 from .text import duration, moment, name_some, plain, seconds_of
 
 LISTED = 20
@@ -156,7 +156,8 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     keys = {each.item.problem.key for each in parts if not each.item.ending}
     # Good news must not pass for more than it is. But the change that it tells has always just outdated the forecast.
     others = [describe_other(each) for each in context.problems if each["key"] not in keys | AFTER_CHANGE and
-              (each["lasting"] != "info" or each["kind"] == "stopped") and not each["risk_only"]]
+              (each["lasting"] != "info" or each["kind"] == "stopped") and not each["risk_only"] and
+              not adds_nothing_to_incidents(each)]
     if not parts:
         title = "the silence is over"
         return Message([f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)

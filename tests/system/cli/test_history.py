@@ -173,6 +173,7 @@ class StartOrder(CliTest):
         self.assertEqual((problem["name"], problem["severity"]), ("db", "critical"))
         self.assertEqual({each["name"] for each in problem["affects"] if each["type"] == "group" and each["down"]}, {"db", "app", "web"})
         self.assertIn(": 1 failed, 2 blocked\n", run("status").stdout)
+        self.assertRegex(self.done("why", "web"), "Now: .*db")
         pathlib.Path(f"{script}.repaired").touch()
         self.do("group online db --wait")
         self.await_state("online", "web", "group")
