@@ -73,13 +73,28 @@ static const json_t *find_known_stray(const struct survey *s, const char *node, 
                                                                                             : NULL;
 }
 
-/* Returns the name of a running unit that requires the first one and is no part of it, or NULL. */
+static const char *find_unwalked_unit(const json_t *walk, const json_t *names)
+{
+    for (size_t i = 0; i < json_array_size(names); i++)
+        if (!units_find(walk, json_string_value(json_array_get(names, i))))
+            return json_string_value(json_array_get(names, i));
+    return NULL;
+}
+
+/* Returns the name of another unit that would stop with the first one, or NULL. The walk has the
+ * states only of those that require the first one, so any that requires a part may be running. */
 static const char *find_needing_unit(const json_t *walk)
 {
     for (size_t i = 1; i < json_array_size(walk); i++) {
         const json_t *unit = json_array_get(walk, i);
-        if (unit_is_aside(unit) && !unit_is_down(unit) && !units_have_trigger(walk, unit))
-            return json_text_field(unit, "name");
+        if (unit_is_down(unit) || units_have_trigger(walk, unit))
+            continue;
+        const char *name = unit_is_aside(unit)
+                               ? json_text_field(unit, "name")
+                               : find_unwalked_unit(walk, json_object_get(unit, "RequiredBy"));
+        name = name ? name : find_unwalked_unit(walk, json_object_get(unit, "BoundBy"));
+        if (name)
+            return name;
     }
     return NULL;
 }

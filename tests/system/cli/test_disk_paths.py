@@ -87,7 +87,7 @@ class SingleMachine(CliTest):
     def test_other_spellings_of_a_path_wait_too(self):
         for number, path in enumerate(("/srv//db", "/srv/./db/www", '\'"/srv/db/run" now\'')):
             self.do(f"resource create page{number} --group web {DUMMY} fake={path}")
-            self.assertIn("the disk 'data' is offline", run("resource", "online", f"page{number}", "--wait").stderr, path)
+            self.assertIn("it starts after the disk 'data'", run("resource", "online", f"page{number}", "--wait").stderr, path)
 
     def test_no_remedy_hides_the_files_of_a_running_resource(self):
         self.begin_wait()

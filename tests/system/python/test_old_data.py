@@ -67,7 +67,7 @@ class OldData(PacemakerTest):
     def test_refusal_names_a_way_without_the_override(self) -> None:
         sound = {"action": "promote", "resource": "db3", "group": "pair", "to": "node3"}
         self.actions = [DEMOTION]
-        self.expect(False, "node drain node1", refusal="caught up, ban it from promotion, or")
+        self.expect(False, "node drain node1", refusal="caught up, or ban it from promotion, or")
         self.actions = [DEMOTION, sound]
         self.expect(False, "node drain node1", refusal="first run 'clusport node drain node2'")
         spare = {**LAG, "spare_node": "node2"}
