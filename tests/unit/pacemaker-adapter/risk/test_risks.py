@@ -324,11 +324,11 @@ class Risks(unittest.TestCase):
             return group["outcome"], [each["text"] for each in group["reasons"]], [each.get("hint", False) for each in found["warnings"]]
         refused = ["no working fence device is left for node1", "the fence device power does not report node1 as one of its hosts"]
         unknown = "it is unknown which nodes the fence device power can fence: it has not listed them"
-        listed = device("plug", pcmk_host_list="node1")
+        listed = device("plug", pcmk_host_list="node1,node2,node3")
         for sketch, answer, *expected in [
-            (device(), ["vm2", "NODE1"], "moves", [], []),
-            (device(), ["vm1"], "stays-down", refused, []),
-            (device(pcmk_host_map="node1:vm1", pcmk_host_check="dynamic-list"), ["vm1"], "moves", [], []),
+            (device(), ["vm2", "NODE1", "node2", "node3"], "moves", [], []),
+            (device(), ["vm1", "node2", "node3"], "stays-down", refused, []),
+            (device(pcmk_host_map="node1:vm1", pcmk_host_check="dynamic-list"), ["vm1", "node2", "node3"], "moves", [], []),
             (device(pcmk_host_check="none"), None, "moves", [], []),
             (device() + listed, [], "moves", [], []),
             (device() + listed, None, "moves", [], []),
