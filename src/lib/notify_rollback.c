@@ -29,7 +29,7 @@ static void report_rollback_locked(struct notify_port *p)
     p->doubt = (struct notify_doubt){0};
 }
 
-/* Ends the doubt. `time_ns` is that of the node's change with its revision, or 0 if that is gone. */
+/* Ends the doubt. `time_ns` is that of the change with its revision, or 0 if that is gone. */
 static void end_doubt_locked(struct notify_port *p, int64_t time_ns)
 {
     if (time_ns != 0 && time_ns != p->doubt.time_ns)
