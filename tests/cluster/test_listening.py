@@ -90,8 +90,10 @@ class Short(Listening):
         self.place("web", "node2")
         self.make_whole()
         self.check()
-        self.assertEqual(self.moves("group/web"), ["node2"])
-        self.assertEqual(self.moves("resource/web"), ["node2"])
+        for kind in "group", "resource":  # no leader has seen this move, so its stop is found afterwards
+            events = self.events(self.home, kind + "/web", kind + ".state")[-2:]
+            self.assertEqual([(each["new"], each["owner"], each.get("belated")) for each in events],
+                             [("Offline", "node1", True), ("Online", "node2", None)])
 
     def test_drain_with_a_replica(self):
         self.create(f'<clone id="copies">{primitive("copy", AGENT)}</clone>', "clone")
