@@ -478,7 +478,7 @@ class Hooks(CommandTest):
         watch = "watch", "--position", self.position, "--since", str(since), "--filter", "group.added", "--count", "1"
         events = self.lines(*watch) + self.lines(*watch)
         self.assertEqual([event["name"] for event in events], ["first", "second"])
-        self.assertRegex(lines_of(self.position)[0], f"^{events[1]['revision']:<20} [0-9a-f]{{16}} {{15}}$")
+        self.assertRegex(lines_of(self.position)[0], f"^{events[1]['revision']:<20} [0-9a-f]{{16}} {events[1]['revision']} [0-9]+ +$")
         for form in "text", "json":
             with open("/dev/full", "w", encoding="ascii") as full:
                 self.assertEqual(self.spawn(*watch, "--format", form, stdout=full).wait(LIMIT), 1)

@@ -146,7 +146,8 @@ static bool is_for_operators(const struct rpc_op *op)
         " OnlineResource OfflineResource OnlineResourceEx OfflineResourceEx RestartResource "
         "OnlineGroup OfflineGroup OnlineGroupEx OfflineGroupEx MoveGroup MoveGroupEx "
         "MoveGroupToNode MoveGroupToNodeEx CancelClusterGroupOperation PauseNode "
-        "PauseNodeEx PauseNodeWithDrainTarget ResumeNode ResumeNodeEx CleanUpResource ",
+        "PauseNodeEx PauseNodeWithDrainTarget ResumeNode ResumeNodeEx CleanUpResource "
+        "ReportListener ",
         name);
 }
 
