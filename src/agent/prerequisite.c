@@ -8,6 +8,7 @@
 
 #include "agent/address.h"
 #include "base/macro.h"
+#include "model/disk.h"
 
 #define POLL_US 500000
 #define ACCURACY_US 50000
@@ -238,7 +239,9 @@ void prerequisites_fini(struct prerequisites *all)
 bool prerequisite_lacks_carrier(const char *agent, const struct parameters *p, bool is_start,
                                 char *ret_reason, size_t size)
 {
-    const char *address = address_of_resource(agent, p);
+    const char *check = parameters_find(p, "check_link_status");
+    const char *address =
+        check && *check && !is_switch_on(check) ? NULL : address_of_resource(agent, p);
     _cleanup_(machine_snapshot_fini) struct machine_snapshot now = {
         .links = address ? read_machine_links() : NULL};
     const struct ifaddrs *link =

@@ -279,9 +279,10 @@ class ThreeNodes(Losses):
         self.compare({"app": {"fencing"}}, "failed")
 
     def test_fence_device_reports_no_hosts(self):
+        """The fencer takes the words of the agent's metadata for its hosts."""
         self.create_all(dummy("app"), on_node1=["app"])
         setting = "crm_resource --resource fencing --set-parameter {} --parameter-value {}"
-        self.shell("node1", setting.format("pcmk_list_action", "monitor") + " && " + setting.format("pcmk_host_check", "dynamic-list"))
+        self.shell("node1", setting.format("pcmk_list_action", "metadata") + " && " + setting.format("pcmk_host_check", "dynamic-list"))
         self.addCleanup(self.shell, "node2", setting.format("pcmk_host_check", "none"))
         until(lambda: "does not report node1 as one of its hosts" in self.attempt("node1", "check").stdout)
         self.compare({"app": {"fencing"}}, "failed")

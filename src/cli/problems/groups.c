@@ -151,6 +151,9 @@ static const char *name_trouble_cause(const struct cluster_view *v, const struct
     const struct view_group *g = d->group;
     if (has_later_failure(v, d))
         return d->incident->last_failure;
+    if (g->row->blocked_by && !d->failed && !d->origin && d->root.type == ROOT_GROUP &&
+        is_same_string(d->root.name, g->row->name))
+        return view_keep(v, join_two("it waits for the group", " ", g->row->blocked_by));
     if (d->failed && d->cause != CAUSE_RESOURCE_FAILED)
         return view_keep(v, join_two(d->failed->name, " ", "has failed"));
     if (d->origin && d->cause != CAUSE_UNKNOWN && *d->origin->summary)

@@ -192,6 +192,8 @@ bool cib_recovery_could_move(const struct cluster_state *s, const struct cib_res
 {
     if (!r->owner || r->max_failures <= MIN_GUARDED_RESTARTS || r->max_failures >= CIB_INFINITY)
         return false;
+    if (strcmp(r->type, "ocf:clusport:ip-address") == 0) /* it is no program, and a link can flap */
+        return false;
     /* Before Pacemaker 2.1.6, a report often counts twice. */
     const int64_t added = s->reader->features < CIB_FEATURES(3, 17) ? 2 : 1;
     /* Expired failures count until Pacemaker has cleared them, because a new one revives them. */

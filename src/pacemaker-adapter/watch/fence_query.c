@@ -62,7 +62,8 @@ static void set_fence_query_timer(struct fence_query *q, int64_t delay_ms)
     q->timer = g_timeout_add((guint)delay_ms, on_fence_query_timer, q);
 }
 
-/* Returns the names in the tool's output, or JSON's null if that is no XML. */
+/* Returns the names in the tool's output, or JSON's null if it has none. An agent without a list
+ * action may succeed without any output. */
 static json_t *read_listed_hosts(int output)
 {
     g_autoptr(GMappedFile) file = g_mapped_file_new_from_fd(output, FALSE, NULL);
@@ -70,7 +71,7 @@ static json_t *read_listed_hosts(int output)
     xmlDoc *doc = NULL;
     if (size == 0 || cib_parse(g_mapped_file_get_contents(file), size, &doc) != 0)
         return json_null();
-    json_t *hosts = json_must(json_array());
+    json_auto_t *hosts = json_must(json_array());
     CIB_FOREACH (item, cib_first(xmlDocGetRootElement(doc), "list"), "item") {
         char *name = (char *)xmlNodeGetContent(item);
         if (json_array_append_new(hosts, json_string(name)) < 0)
@@ -78,7 +79,7 @@ static json_t *read_listed_hosts(int output)
         xmlFree(name);
     }
     xmlFreeDoc(doc);
-    return hosts;
+    return json_array_size(hosts) > 0 ? json_incref(hosts) : json_null();
 }
 
 static int64_t read_round_number(const struct fence_query *q, const char *device, const char *name)

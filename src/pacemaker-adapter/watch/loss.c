@@ -87,11 +87,18 @@ static void leave_loss_to_monitor(struct loss *l)
     l->events.wake(l->events.context); /* another loss may wait for its turn */
 }
 
+/* Returns whether the report to Pacemaker is the next step. Until then the agent can refute the
+ * loss, and afterwards the fail count may include it. */
+static bool is_loss_due_to_fail(const struct loss *l, const struct loss_facts *f)
+{
+    return l->phase == LOSS_CONFIRMED || (l->phase == LOSS_SUSPECTED && f->is_unit);
+}
+
 static void advance_recovery(struct loss *l, const struct loss_facts *f)
 {
     if (f->is_busy || f->may_be_busy || !f->is_recoverable) {
         leave_loss_to_monitor(l);
-    } else if (f->could_move && l->phase != LOSS_FAILING) { /* else it may count this very loss */
+    } else if (f->could_move && is_loss_due_to_fail(l, f)) {
         g_autofree char *what =
             add_reason_to_loss(l, "left to the monitor, because " LOSS_COULD_MOVE);
         log_warning("left_to_monitor resource=%s reason=%s", log_quote(f->instance),

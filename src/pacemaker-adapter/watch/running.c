@@ -279,17 +279,24 @@ static bool advance_loss_of(struct running *r, struct running_entry *e)
         return true;
     const bool is_heard = e->interval_ms > 0 && executor_is_connected(r->executor);
     const bool is_staying = resource->wanted && resource->node_count == 1 && !node->stopping;
+    const bool could_move = cib_recovery_could_move(snapshot->state, resource);
+    /* The crash stays a problem until the monitor has had all its time, because a monitor can be
+     * much slower when it fails. */
+    const int64_t monitor_ms = could_move
+                                   ? monitors_read_timeout_ms(snapshot->tree, resource->id,
+                                                              e->interval_ms, snapshot->state->now)
+                                   : e->monitor_ms;
     const struct loss_facts facts = {
         .instance = e->name,
         .node = node->name,
         .interval_ms = e->interval_ms,
-        .monitor_ms = e->monitor_ms,
+        .monitor_ms = monitor_ms,
         .is_busy = e->fate != MONITOR_SUCCEEDS || resource->pending_operation,
         .may_be_busy = resource->managed && !is_heard,
         .is_recoverable = snapshot->external.cluster && snapshot->external.is_quorate &&
                           is_staying &&
                           !cib_recovery_obstacle(snapshot->state, resource, e->interval_ms),
-        .could_move = cib_recovery_could_move(snapshot->state, resource),
+        .could_move = could_move,
         .is_unit = g_str_has_prefix(resource->type, "systemd:")};
     return loss_advance(e->loss, &facts);
 }

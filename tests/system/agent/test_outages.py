@@ -58,6 +58,15 @@ class Outages(CommandTest):
         for name in self.resources:
             self.await_state("online", name)
 
+    def test_address_that_ignores_its_link(self):
+        self.create("direct", "IP Address", "Address=192.0.2.85", "CheckLink=False")
+        self.create("witness", "IP Address", "Address=192.0.2.86")
+        self.done("group", "online", self.group, "--wait")
+        shell("ip link set switch down")
+        self.await_failure("witness")
+        self.done("resource", "restart", "direct", "--wait")
+        self.assertNotIn("Failed", self.states("direct"))
+
     def test_start_without_carrier(self):
         self.create("early", "IP Address", "Address=192.0.2.82")
         self.done("resource", "set", "early", "--common", "RestartAction=0")
