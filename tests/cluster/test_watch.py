@@ -147,6 +147,7 @@ class Watch(Nodes):
         self.kill("last", outcome="only reported: one more failure could move it")
         self.shown_with("last", "detail", "is gone.*left to the monitor, because one more failure")
         until(lambda: "limited is DOWN" in self.attempt("node1", "status").stdout)
+        self.assertRegex(self.clusport("node1", "why", "limited"), "Now: .*DOWN")
         self.settle()
         self.assertEqual((self.show("last")["owner"], self.failures("last")), (node, 3))
         self.clusport("node1", "resource", "fail", "last")
