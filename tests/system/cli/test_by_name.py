@@ -162,11 +162,8 @@ class ByName(CliTest):
         self.assertEqual(self.done(*once) + self.done(*once), "Cluster Group\na\nb\nc\n")
 
     def test_watch_and_serve_continue_on_the_next_node(self):
-        """Two services on copies of one state folder are two nodes with the same history."""
+        """The second service gets a copy of all that the first has stored, so it continues the same history."""
         other = self.add_node(3)
-        self.node.stop_service()
-        shutil.copytree(f"{self.node.folder}/state", f"{other.folder}/state")
-        self.node.start_service()
         self.realm.admin(f"ktadd -norandkey -k {self.realm.path('serve.keytab')} bob")
         serve = self.spawn(*SHOP, "serve", "--listen", "127.0.0.1:0", KRB5CCNAME="MEMORY:serve",
                            KRB5_CLIENT_KTNAME=self.realm.path("serve.keytab"))
@@ -188,6 +185,8 @@ class ByName(CliTest):
         self.assertRegex(serve.stderr.readline(), "serve: .*12588")
         self.assertIn("12588", json.loads(get("status"))["error"])
         self.assertIn("\nclusport_up 0\n", get("metrics"))
+        self.node.stop_service()
+        shutil.copytree(f"{self.node.folder}/state", f"{other.folder}/state")
         other.start()
         other.clusport("group", "create", "afterwards")
         self.assertIn("the connection is back", watch.stderr.readline())
