@@ -95,10 +95,10 @@ static void keep_fencer_answer(struct fence_query *q, const char *device, json_t
     q->has_news |= !json_object_get(q->rounds, device) ||
                    !json_equal(json_object_get(q->answers, device), answer);
     json_set_value(q->answers, device, json_incref(answer));
-    json_set_value(
-        q->rounds, device,
-        json_must(json_pack("{s:I, s:I}", "due_ms", (json_int_t)(adapter_now_ms() + delay_ms),
-                            "delay_ms", (json_int_t)(json_is_null(answer) ? delay_ms : 0))));
+    const json_int_t due_ms = adapter_now_ms() + delay_ms;
+    const json_int_t last_delay_ms = json_is_null(answer) ? delay_ms : 0;
+    json_set_value(q->rounds, device,
+                   json_must(json_pack("{s:I, s:I}", "due_ms", due_ms, "delay_ms", last_delay_ms)));
 }
 
 static void end_fencer_question(struct fence_query *q, json_t *answer)
