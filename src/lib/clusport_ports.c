@@ -8,7 +8,7 @@
 #include "base/macro.h"
 #include "clusport.h"
 #include "lib/api.h"
-#include "lib/notify_port.h"
+#include "lib/notify/port.h"
 #include "port/filter.h"
 
 /* ClusportListPorts(): the ports of all programs of the node. */

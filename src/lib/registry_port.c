@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "change/registry_batch.h"
 #include "lib/api.h"
-#include "lib/notify_port.h"
+#include "lib/notify/port.h"
 #include "port/filter.h"
 
 /* Ports for registry batches. Such a port reads all changes of the registry, and reconstructs the

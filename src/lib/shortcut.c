@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "clusapi.h"
 #include "lib/object.h"
-#include "lib/session_internal.h"
+#include "lib/session/internal.h"
 #include "rpc/rpc_interface.h"
 
 /* A session without a port maps the feed after this many guesses. A short command makes fewer, and

@@ -8,7 +8,7 @@
 #include "change/progress.h"
 #include "lib/api.h"
 #include "lib/read_objects.h"
-#include "lib/session_internal.h"
+#include "lib/session/internal.h"
 
 /* ClusportWait() reads the service's answer about one object, and again after each of its events.
  * Some answers change without one: at the end of a check, or with a provider's state. */

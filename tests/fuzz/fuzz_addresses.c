@@ -5,7 +5,7 @@
 
 #include "base/macro.h"
 #include "fuzz.h"
-#include "lib/addresses.h"
+#include "lib/session/addresses.h"
 #include "windows/last_error.h"
 
 /* The input is the file of clusters. Each address that it lists must be one that the library can parse again. */

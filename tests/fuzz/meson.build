@@ -23,7 +23,7 @@ fuzz_targets = {
   'feed': [feed_dep, []],
   'server': [rpc_server_dep, []],
   'client': [rpc_dep, []],
-  'addresses': [base_dep, files('../../src/lib/addresses.c')],
+  'addresses': [base_dep, files('../../src/lib/session/addresses.c')],
   'remote': [remote_dep, []],
   # With 16 bits a WCHAR is the wire's, and nothing is translated.
   'translate': [base_dep, files('../../src/change/control_translate.c', '../../src/windows/wide.c')],

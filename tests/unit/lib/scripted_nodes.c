@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "change/change.h"
-#include "lib/this_machine.h"
+#include "lib/session/this_machine.h"
 #include "support/wrap.h"
 
 struct script script;

@@ -5,7 +5,7 @@
 #include <semaphore.h>
 #include <stdatomic.h>
 
-#include "lib/session_internal.h"
+#include "lib/session/internal.h"
 #include "rpc/rpc_interface.h"
 #include "support/frozen_clock.h"
 

@@ -8,7 +8,7 @@
 
 #include "base/error.h"
 #include "base/macro.h"
-#include "lib/notify_port.h"
+#include "lib/notify/port.h"
 #include "support/count.h"
 #include "support/test.h"
 #include "support/threads.h"
