@@ -53,7 +53,7 @@ bool disk_is_nested_in(const struct resource *inner, const struct resource *oute
  *
  * Two resources are rivals if they could mount one file system on different nodes while one
  * writes, or on a single machine if the stop of one could unmount the other. Only the nodes can
- * tell, so the program's node asks them: service/ops/disk_guard.c. It passes the rivals that are
+ * tell, so the program's node asks them: service/guard/disk_guard.c. It passes the rivals that are
  * offline as "[ID][ID]" in the `name` of the command, and the leader checks that they still are. */
 
 /* Returns whether the resource should run, or may still run. */

@@ -10,10 +10,10 @@
 #include "base/text.h"
 #include "model/reconfiguration.h"
 #include "rpc/result.h"
+#include "service/guard/disk_guard.h"
+#include "service/guard/disk_paths.h"
+#include "service/guard/replica_guard.h"
 #include "service/ops/codes.h"
-#include "service/ops/disk_guard.h"
-#include "service/ops/disk_paths.h"
-#include "service/ops/replica_guard.h"
 #include "service/ops/stray_units.h"
 #include "service/setting_warnings.h"
 

@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "model/disk.h"
+#include "service/guard/disk_claims.h"
 #include "service/node/disk.h"
 #include "service/ops/codes.h"
 #include "service/ops/control.h"
-#include "service/ops/disk_claims.h"
 
 /* ---- a disk that is not online ---- */
 

@@ -4,8 +4,8 @@
 
 #include "base/json_text.h"
 #include "base/text.h"
+#include "service/guard/disk_mounts.h"
 #include "service/node/node_work.h"
-#include "service/ops/disk_mounts.h"
 
 /* Passes the question of a starting Physical Disk to the node on which it was last online. Other
  * nodes are not asked, so that a bystander holds up no failover. */

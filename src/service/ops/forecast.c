@@ -9,7 +9,7 @@
 #include "model/forecast.h"
 #include "service/crash_loops.h"
 #include "service/forgotten_engine.h"
-#include "service/ops/disk_paths.h"
+#include "service/guard/disk_paths.h"
 #include "service/ops/survey.h"
 #include "service/request.h"
 

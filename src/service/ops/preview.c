@@ -9,8 +9,8 @@
 #include "engine/fixed_parameter.h"
 #include "engine/preview_warning.h"
 #include "model/forecast.h"
-#include "service/ops/disk_guard.h"
-#include "service/ops/disk_paths.h"
+#include "service/guard/disk_guard.h"
+#include "service/guard/disk_paths.h"
 #include "service/setting_warnings.h"
 
 /* The operations that say what a call would do. They give the engine the commands that the call

@@ -2,7 +2,7 @@
 #include "base/device_claim.h"
 #include "base/text.h"
 #include "model/disk.h"
-#include "service/ops/disk_mounts.h"
+#include "service/guard/disk_mounts.h"
 
 static bool is_held_pair(const struct disk_claim *a, const struct disk_claim *b)
 {

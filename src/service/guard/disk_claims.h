@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef SERVICE_OPS_DISK_CLAIMS_H
-#define SERVICE_OPS_DISK_CLAIMS_H
+#ifndef SERVICE_GUARD_DISK_CLAIMS_H
+#define SERVICE_GUARD_DISK_CLAIMS_H
 
 #include "agent/definition.h"
 #include "service/ops/survey.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "service/ops/disk_paths.h"
+#include "service/guard/disk_paths.h"
 
 #include <errno.h>
 #include <string.h>

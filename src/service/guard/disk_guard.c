@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "service/ops/disk_guard.h"
+#include "service/guard/disk_guard.h"
 
 #include <errno.h>
 #include <string.h>
@@ -12,9 +12,9 @@
 #include "model/disk.h"
 #include "model/reconfiguration.h"
 #include "model/starts.h"
+#include "service/guard/disk_mounts.h"
+#include "service/guard/disk_paths.h"
 #include "service/node/disk.h"
-#include "service/ops/disk_mounts.h"
-#include "service/ops/disk_paths.h"
 
 #define DRAIN_TIMEOUT_USEC 5000000 /* a drain may be urgent, and proceeds without an answer */
 

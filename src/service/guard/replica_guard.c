@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "service/ops/replica_guard.h"
+#include "service/guard/replica_guard.h"
 
 #include <errno.h>
 #include <stdio.h>

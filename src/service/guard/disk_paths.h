@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef SERVICE_OPS_DISK_PATHS_H
-#define SERVICE_OPS_DISK_PATHS_H
+#ifndef SERVICE_GUARD_DISK_PATHS_H
+#define SERVICE_GUARD_DISK_PATHS_H
 
 #include <jansson.h>
 

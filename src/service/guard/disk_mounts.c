@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "service/ops/disk_mounts.h"
+#include "service/guard/disk_mounts.h"
 
 #include <errno.h>
 #include <string.h>

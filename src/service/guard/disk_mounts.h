@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef SERVICE_OPS_DISK_MOUNTS_H
-#define SERVICE_OPS_DISK_MOUNTS_H
+#ifndef SERVICE_GUARD_DISK_MOUNTS_H
+#define SERVICE_GUARD_DISK_MOUNTS_H
 
-#include "service/ops/disk_claims.h"
+#include "service/guard/disk_claims.h"
 
 /* Compares what the nodes have mounted with the claims of the resources. */
 

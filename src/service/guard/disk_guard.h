@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#ifndef SERVICE_OPS_DISK_GUARD_H
-#define SERVICE_OPS_DISK_GUARD_H
+#ifndef SERVICE_GUARD_DISK_GUARD_H
+#define SERVICE_GUARD_DISK_GUARD_H
 
 #include "service/request.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "service/ops/disk_claims.h"
+#include "service/guard/disk_claims.h"
 
 #include <errno.h>
 #include <stdlib.h>
