@@ -8,6 +8,6 @@
 extern const char release_commit[]; /* the commit of the build, as tools/commit prints it */
 
 /* The oldest release whose nodes, services and libraries work with this one: docs/PROMISES.md. */
-#define RELEASE_OLDEST "1.8.0"
+#define RELEASE_OLDEST "1.9.0"
 
 #endif

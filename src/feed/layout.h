@@ -48,12 +48,12 @@ struct feed_page {
     /* The two values below are set before the feed has a reader, and never again. */
     uint64_t incarnation_revision;
     int64_t incarnation_began_ns;
-    /* The proofs of feed.h, which ports do not read. Services up to 1.8.0 leave them 0. */
+    /* The proofs of feed.h, which ports do not read. */
     alignas(64) _Atomic int64_t vouched_ns; /* by CLOCK_BOOTTIME; 0 if the node is not current */
     _Atomic uint64_t model_version;
     _Atomic uint64_t names_revision;
     /* From this revision on, each change that ends a name sets the bit of its block, before the
-     * head reaches it. Blocks share bits, which are never cleared. Services up to 1.8.0 leave 0. */
+     * head reaches it. Blocks share bits, which are never cleared. */
     uint64_t marked_from;
     alignas(64) _Atomic uint8_t name_marks[FEED_MARK_BYTES];
 };

@@ -173,10 +173,6 @@ static uint32_t ask_to_reconfigure(struct api_object *cluster, const CLUSPORT_PA
     struct private_PreviewReconfigure p = {.parts = a.parts};
     error = ret_preview ? object_ask(cluster, &private_op_PreviewReconfigure, &p, &arena)
                         : object_ask(cluster, &private_op_Reconfigure, &a, &arena);
-    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) {
-        reason_set("the service is of an older release; finish the upgrade first");
-        return ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
-    }
     return error != 0 || !ret_preview ? error
                                       : return_json(p.preview.data, p.preview.size, ret_preview);
 }

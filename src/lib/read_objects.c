@@ -59,16 +59,11 @@ static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct buffer
 static uint32_t ask_for_page_of_objects(struct api_object *cluster, struct private_ReadObjectsEx *a,
                                         struct rpc_arena *arena, uint64_t *ret_generation)
 {
-    const uint32_t error =
-        session_call(cluster->session, &(struct session_call){.interface = &rpc_private,
-                                                              .op = &private_op_ReadObjectsEx,
-                                                              .args = a,
-                                                              .arena = arena,
-                                                              .ret_generation = ret_generation});
-    if (error != ERR_RPC_S_PROCNUM_OUT_OF_RANGE)
-        return error;
-    arena->reply = NULL; /* that takes several calls */
-    return read_page_of_1_8(cluster, a, arena, ret_generation);
+    return session_call(cluster->session, &(struct session_call){.interface = &rpc_private,
+                                                                 .op = &private_op_ReadObjectsEx,
+                                                                 .args = a,
+                                                                 .arena = arena,
+                                                                 .ret_generation = ret_generation});
 }
 
 /* Returns ERROR_CAN_NOT_COMPLETE if the cluster or the connection changes between two pages. */

@@ -15,8 +15,4 @@
 uint32_t read_objects(struct api_object *cluster, const struct object_query *q,
                       const struct selection *selection, CLUSPORT_OBJECTS **ret);
 
-/* Gives the results of ReadObjectsEx from the operations of a service of 1.8.0. */
-uint32_t read_page_of_1_8(struct api_object *cluster, struct private_ReadObjectsEx *a,
-                          struct rpc_arena *arena, uint64_t *ret_generation);
-
 #endif

@@ -157,13 +157,11 @@ static uint32_t set_object_id(struct api_object *o, const char *id)
 static uint32_t call_shortcut(struct session *s, const struct rpc_op *op, void *args,
                               struct rpc_arena *arena, uint64_t *ret_generation)
 {
-    const uint32_t error =
-        session_call(s, &(struct session_call){.interface = &rpc_private,
-                                               .op = op,
-                                               .args = args,
-                                               .arena = arena,
-                                               .ret_generation = ret_generation});
-    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE ? SHORTCUT_NONE : error;
+    return session_call(s, &(struct session_call){.interface = &rpc_private,
+                                                  .op = op,
+                                                  .args = args,
+                                                  .arena = arena,
+                                                  .ret_generation = ret_generation});
 }
 
 static struct rpc_bytes bytes_of_question(struct shortcut_question *q)
@@ -179,8 +177,6 @@ static uint32_t find_object_with_guess(struct api_object *o)
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
 
     pthread_mutex_lock(&s->lock);
-    const uint64_t generation = s->generation;
-    const bool is_old = generation == c->old_generation;
     const struct feed *feed = find_own_feed_locked(s);
     const bool wants_feed = !feed && !s->remote && c->guesses[o->type].size > 0 &&
                             ++c->unproven_guesses % GUESSES_BEFORE_FEED == 0;
@@ -189,19 +185,12 @@ static uint32_t find_object_with_guess(struct api_object *o)
         own->guess = c->guesses[o->type];
     c->guesses[o->type] = (struct shortcut_question){0};
     pthread_mutex_unlock(&s->lock);
-    if (is_old)
-        return SHORTCUT_NONE;
 
     struct private_FindObject a = {.type = o->type,
                                    .name = o->id,
                                    .opnum = own->guess.opnum,
                                    .question = bytes_of_question(&own->guess)};
     const uint32_t error = call_shortcut(s, &private_op_FindObject, &a, &arena, &own->generation);
-    if (error == SHORTCUT_NONE) {
-        pthread_mutex_lock(&s->lock);
-        c->old_generation = generation;
-        pthread_mutex_unlock(&s->lock);
-    }
     if (error != 0)
         return error;
     if (own->generation == generation && a.answer.size > 0)

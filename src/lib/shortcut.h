@@ -33,7 +33,6 @@ struct shortcut_question {
 
 /* This is under the session's lock. */
 struct shortcut_session {
-    uint64_t old_generation;                           /* its service lacks the operations */
     struct shortcut_question guesses[OBJECT_NODE + 1]; /* for the next open of each type */
     struct shortcut_question declined;                 /* the last one that needed a context */
     unsigned unproven_guesses;                         /* the feed was not mapped for these */

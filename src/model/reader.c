@@ -70,8 +70,8 @@ static void set_reader_text(struct model *m, char **field, const char *text)
     object_touch(m, &m->cluster->o);
 }
 
-/* A turn is at least the time in milliseconds, because a counter would fall back after a restore,
- * or after a leader of release 1.8. Revisions cannot serve: claims make none. */
+/* A turn is at least the time in milliseconds, because a counter would fall back after a restore.
+ * Revisions cannot serve: claims make none. */
 static void give_reader(struct model *m, struct cluster_reader *r, const struct model_command *in)
 {
     const uint32_t wait_ms = in->parent_id ? in->number : 0;

@@ -32,17 +32,6 @@ void turn_end(struct turn *t)
     t->has_waiting_event = t->is_work_known = false;
 }
 
-/* Release 1.8 counts no turns. There the port knows that it has kept the reader only if nothing has
- * failed since, and nobody else has moved the position. */
-static bool continues_turn(const struct turn *t, const struct turn_question *q,
-                           const struct turn_answer *a)
-{
-    if (a->turn != 0 || t->number == 0)
-        return t->number != 0 && a->turn == t->number;
-    return t->confirmed_ms != 0 && a->connection == t->connection &&
-           a->revision == (q->saves ? q->revision : t->stored);
-}
-
 static void confirm_turn(struct turn *t, const struct turn_question *q, const struct turn_answer *a)
 {
     t->confirmed_ms = q->asked_ms;
@@ -73,11 +62,11 @@ bool turn_take_answer(struct turn *t, const struct turn_question *q, const struc
     if (a->error != 0)
         return false;
 
-    const bool begins = !continues_turn(t, q, a);
+    const bool begins = t->number == 0 || a->turn != t->number;
     if (begins) {
         turn_end(t);
-        t->number = a->turn ? a->turn : MAX(t->highest + 1, (uint64_t)MAX(a->wall_ms, (int64_t)0));
-        t->highest = MAX(t->highest, t->number);
+        t->number = a->turn;
+        t->has_had_turn = true;
         t->busy_since_ms = t->has_unacknowledged ? q->asked_ms : 0;
     }
     if (begins || (!q->saves && t->handled == t->stored))

@@ -24,8 +24,8 @@ struct turn {
     uint32_t limit_ms;  /* longest work before an acknowledgement */
     bool names_current; /* the program learns that it is current, and may rely on it while idle */
 
-    uint64_t number;          /* 0 while the port has no turn */
-    uint64_t highest;         /* of all its turns */
+    uint64_t number; /* 0 while the port has no turn */
+    bool has_had_turn;
     int64_t confirmed_ms;     /* time of the question that has last confirmed it, or 0 */
     uint64_t connection;      /* on which that answer came */
     uint64_t stored, handled; /* the reader's position, and the acknowledged one */
@@ -50,9 +50,7 @@ struct turn_question {
 
 struct turn_answer {
     uint32_t error; /* a Win32 code */
-    uint64_t turn;  /* 0 from a service or leader of release 1.8 */
-    uint64_t revision, connection;
-    int64_t wall_ms; /* since 1970 */
+    uint64_t turn, revision, connection;
 };
 
 struct turn_question turn_ask(struct turn *t, int64_t now_ms);

@@ -281,9 +281,6 @@ int plan_read(struct plan *p)
     const DWORD r = ClusportSync(p->cli->cluster, NULL);
     if (r != ERROR_SUCCESS || !configuration_read(p->cli, NULL, true, &p->present))
         return cli_fail(p->cli, r ? r : GetLastError(), "cannot read the configuration");
-    if (!p->present.knows_owners)
-        return cli_fail(p->cli, 0,
-                        "this node's service is of release 1.8; finish the upgrade first");
     const char *stale = p->present.answer->szStale;
     if (*stale && strcmp(stale, "checking") != 0)
         return cli_fail(p->cli, 0,

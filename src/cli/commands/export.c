@@ -499,8 +499,6 @@ static void note_omitted_sets(struct cli *cli)
 static void put_end_line(struct script *s)
 {
     const struct configuration *c = &s->configuration;
-    if (!c->knows_owners)
-        cli_note(s->cli, "left out: the owners, because the service is older than this command");
     if (!c->answer->fQuorate)
         cli_note(s->cli, "warning: this node has no quorum, so the configuration may be outdated");
     if (c->types.is_reader)

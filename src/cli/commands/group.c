@@ -258,14 +258,6 @@ static int verb_group_unset(struct cli *cli, int argc, char **argv)
     return change_group_properties(cli, argc, argv, true);
 }
 
-/* A service of 1.8.0 lacks this part. It stores an empty list of owners as a list of all nodes,
- * which draws the group to the first one. */
-static bool can_end_preference(const struct cli_object *group)
-{
-    json_auto_t *owners = cli_object_part(group, ClusportPartPreferredOwners);
-    return owners || GetLastError() != ERROR_INVALID_PARAMETER;
-}
-
 /* Sets the preferred owners, the most preferred one first. */
 static int verb_group_owners(struct cli *cli, int argc, char **argv)
 {
@@ -275,11 +267,6 @@ static int verb_group_owners(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    if (a.count == 0 && !can_end_preference(&o)) {
-        cli_print_error(cli, ERROR_CLUSTER_OLD_VERSION,
-                        "--any needs a newer service; finish the upgrade first");
-        return EXIT_ERROR;
-    }
     const int verdict = preview_owners(cli, &o, a.count, a.items);
     if (verdict != REQUEST_GOES_ON)
         return verdict;

@@ -91,7 +91,7 @@ static char *sort_expression(const char *expression, const struct name_list *pro
 
 /* ---- objects ---- */
 
-/* The parts from PREFERRED on are not always read. */
+/* The parts from STATUS on are not always read. */
 enum {
     NAME,
     ID,
@@ -155,7 +155,7 @@ static void add_configured_resource(struct configuration *c, const struct config
     if (*row[EXPRESSION] && r->o.providers.count > 0)
         r->expression = sort_expression(row[EXPRESSION], &r->o.providers);
     sort_names(&r->o.providers);
-    r->o.has_owners = part_count > EXCLUDED && *row[EXCLUDED];
+    r->o.has_owners = *row[EXCLUDED];
     if (r->o.has_owners)
         r->o.owners = nodes_except(&c->nodes, row[EXCLUDED]);
 }
@@ -170,7 +170,7 @@ static void add_configured_group(struct configuration *c, part_row row, size_t p
                                    .provider_sets = row[SETS],
                                    .resources = c->resources + c->resource_count};
     sort_names(&g->o.providers);
-    g->o.owners = names_of_part(part_count > PREFERRED ? row[PREFERRED] : "");
+    g->o.owners = names_of_part(row[PREFERRED]);
     g->o.has_owners = g->o.owners.count > 0;
     put_by_name(c->groups_by_name, g->o.name, g);
 
@@ -254,11 +254,6 @@ bool configuration_read(struct cli *cli, const char *const *groups, bool with_co
                             .pdwParts = configured_parts,
                             .cParts = with_common ? PART_COUNT : STATUS};
     ret->answer = read_object_parts(cli->cluster, query);
-    ret->knows_owners = ret->answer;
-    if (!ret->answer && GetLastError() == ERROR_INVALID_PARAMETER) {
-        query.cParts = PREFERRED;
-        ret->answer = read_object_parts(cli->cluster, query);
-    }
     if (ret->answer)
         add_configured_objects(ret, query.cParts);
     return ret->answer;

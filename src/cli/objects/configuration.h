@@ -55,7 +55,6 @@ struct configuration {
     size_t group_count;
     /* These find an object by its name, ignoring case. */
     struct map *groups_by_name, *resources_by_name;
-    bool knows_owners; /* a service of 1.8.0 does not tell them */
     struct known_types types;
 
     CLUSPORT_OBJECTS *answer; /* has the strings, the revision and szStale */
@@ -65,7 +64,7 @@ struct configuration {
 };
 
 /* Reads the groups that match `groups`, which ends with NULL, or all if it is NULL. `with_common`
- * adds `common_list` and `status`, unless the service is of 1.8.0. On failure it returns false, and
+ * adds `common_list` and `status`. On failure it returns false, and
  * the last error says why. *ret needs configuration_fini() in both cases. */
 [[nodiscard]] bool configuration_read(struct cli *cli, const char *const *groups, bool with_common,
                                       struct configuration *ret);

@@ -16,15 +16,12 @@ void service_users_ask(HCLUSTER cluster)
 {
     json_auto_t *status = fetch_journal_status(cluster);
     const json_t *access = json_object_get(status, "access");
-    struct service_users u = PACKAGED_USERS;
-    if (!json_is_object(status))
+    struct service_users u;
+    if (!access)
         return;
-    if (access) {
-        snprintf(u.read_group, sizeof(u.read_group), "%s", json_text_field(access, "read_group"));
-        snprintf(u.admin_group, sizeof(u.admin_group), "%s",
-                 json_text_field(access, "admin_group"));
-        snprintf(u.user, sizeof(u.user), "%s", json_text_field(access, "user"));
-    }
+    snprintf(u.read_group, sizeof(u.read_group), "%s", json_text_field(access, "read_group"));
+    snprintf(u.admin_group, sizeof(u.admin_group), "%s", json_text_field(access, "admin_group"));
+    snprintf(u.user, sizeof(u.user), "%s", json_text_field(access, "user"));
     pthread_mutex_lock(&lock);
     last_answer = u;
     pthread_mutex_unlock(&lock);

@@ -16,7 +16,7 @@ struct service_users {
 };
 
 void service_users_ask(HCLUSTER cluster);
-/* Returns the packaged groups before the first answer, and for a service of 1.8.0. */
+/* Returns the packaged groups before the first answer. */
 struct service_users service_users_get(void);
 
 #endif

@@ -12,9 +12,6 @@ struct notify_claim {
     struct session *session;
     char *name; /* of the reader */
     char port[GUID_TEXT_SIZE];
-    /* The claims through a service of release 1.8 form a list, under a lock of its own. */
-    bool is_listed;
-    struct notify_claim *next;
 };
 
 /* Makes one attempt. A new reader begins after `since`. A failure sets the thread's reason. */

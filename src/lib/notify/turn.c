@@ -245,7 +245,7 @@ static void *notify_turn_thread_main(void *argument)
     const struct turn_question last = turn_ask(&t->turn, clock_now_ms(CLOCK_BOOTTIME));
     const bool may_have_reader = !t->turn.stands_by && !is_lasting_claim_error(t->error);
     const bool saves = last.saves && session_generation(t->claim.session) == t->turn.connection;
-    const bool has_had_turn = t->turn.highest != 0; /* others could pile up during an outage */
+    const bool has_had_turn = t->turn.has_had_turn; /* others could pile up during an outage */
     pthread_mutex_unlock(&p->lock);
     if (saves) /* an acknowledgement has not waited for this */
         notify_claim_ask(&t->claim, &last, 0);

@@ -66,8 +66,7 @@ uint32_t read_advertised_timeouts(const struct node_question *q, struct buffer *
 #define DESCRIBE_UNITS 10
 uint32_t describe_units(const struct node_question *q, struct buffer *answer);
 /* Asks whether a process that nobody has accepted holds an unmounted device. `input` is as for
- * IDENTIFY_DISKS. The answer is empty, or names the process and its hold, without a NUL. Release
- * 1.8 knows neither this question nor the following ones. */
+ * IDENTIFY_DISKS. The answer is empty, or names the process and its hold, without a NUL. */
 #define FIND_DISK_HOLDER 11
 uint32_t find_disk_holder(const struct node_question *q, struct buffer *answer);
 /* Tells the node that a client has accepted the loss of data, so that the processes which have the
@@ -79,7 +78,7 @@ uint32_t accept_disk_holders(const struct node_question *q, struct buffer *answe
  * device, and the names of other devices get none. So those need not be read. */
 #define COMPARE_DISKS 13
 uint32_t compare_disks(const struct node_question *q, struct buffer *answer);
-/* Asks whether the node knows COMMAND_RECONFIGURE. The answer is empty. */
+/* A node of 1.9.0 asks this before each COMMAND_RECONFIGURE, and needs an empty answer. */
 #define KNOWS_RECONFIGURE 14
 /* Asks the same as LIST_MOUNTS after a short pause, so that the asker can repeat it at once. */
 #define LIST_MOUNTS_AGAIN 15

@@ -19,15 +19,6 @@
 
 /* ---- the forecast ---- */
 
-/* Returns what the call asks for. GetForecast is GetForecastEx without flags. */
-static struct private_GetForecastEx read_forecast_query(const struct request *r)
-{
-    if (r->op == &private_op_GetForecastEx)
-        return *(const struct private_GetForecastEx *)r->args;
-    const struct private_GetForecast *a = r->args;
-    return (struct private_GetForecastEx){.max_wait = a->max_wait};
-}
-
 /* Returns whether the journal continues without the node. Half of the voters suffice. */
 static bool keeps_journal_majority(const json_t *nodes, const char *lost)
 {
@@ -173,22 +164,22 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         doubt = mismatch;
     json_auto_t *forecast =
         forecast_describe(request_model(r), stored, leader ? leader->name : NULL, doubt);
-    const struct private_GetForecastEx q = read_forecast_query(r);
-    if (!forecast || (!q.skips_single_groups &&
-                      forecast_add_single_groups(request_model(r), q.may_fold, forecast) < 0))
+    const struct private_GetForecastEx *q = r->args;
+    if (!forecast || (!q->skips_single_groups &&
+                      forecast_add_single_groups(request_model(r), q->may_fold, forecast) < 0))
         return NULL;
     if (add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
         add_conditions_and_health(r, stored, forecast) < 0)
         return NULL;
     /* Each status reads the stored forecast, and has no use for notes. */
-    if (q.max_wait > 0 &&
+    if (q->max_wait > 0 &&
         disk_paths_add_notes(request_model(r), !r->service->options->is_replayed, forecast) < 0)
         return NULL;
-    if (q.max_wait > 0 && forecast_add_notes(stored, forecast) < 0)
+    if (q->max_wait > 0 && forecast_add_notes(stored, forecast) < 0)
         return NULL;
-    if (q.max_wait == 0 && forecast_add_conditions(stored, forecast) < 0)
+    if (q->max_wait == 0 && forecast_add_conditions(stored, forecast) < 0)
         return NULL;
-    if (q.max_wait == 0 && !r->service->options->is_replayed &&
+    if (q->max_wait == 0 && !r->service->options->is_replayed &&
         crash_loops_add_conditions(request_model(r), forecast) < 0)
         return NULL;
     /* This node would refuse the commands, and Pacemaker would drop what its own tools change. */
@@ -203,17 +194,14 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
 
 static uint32_t set_forecast(struct request *r, const json_t *forecast)
 {
-    struct private_GetForecast *plain = r->args;
-    struct private_GetForecastEx *extended = r->args;
+    struct private_GetForecastEx *a = r->args;
     _cleanup_(buffer_fini) struct buffer text = {0};
     if (!forecast || forecast_write(forecast, &text) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    return request_set_bytes(r, text.data, text.size,
-                             r->op == &private_op_GetForecastEx ? &extended->forecast
-                                                                : &plain->forecast);
+    return request_set_bytes(r, text.data, text.size, &a->forecast);
 }
 
-/* A call of GetForecast that waits for the leader, in the call's arena. In a cluster the leader's
+/* A call of GetForecastEx that waits for the leader, in the call's arena. In a cluster the leader's
  * answer costs a commit, and programs that may only read can ask for it. So one question at a time
  * serves all calls that came before it. */
 struct forecast_wait {
@@ -361,11 +349,6 @@ static uint32_t serve_forecast(struct request *r, uint32_t max_wait)
     rpc_call_on_gone(r->call, on_forecast_wait_gone, w);
     ask_for_forecast(s);
     return REQUEST_PENDING;
-}
-
-PRIVATE_OPERATION(GetForecast)
-{
-    return serve_forecast(r, a->max_wait);
 }
 
 PRIVATE_OPERATION(GetForecastEx)

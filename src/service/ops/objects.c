@@ -109,7 +109,7 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
     return count;
 }
 
-static uint32_t put_page_of_objects(struct request *r, struct private_ReadObjectsEx *a)
+PRIVATE_OPERATION(ReadObjectsEx)
 {
     const char *stale = pipeline_stale_reason(r->service->pipeline);
     _cleanup_(object_page_fini) struct object_page p = {
@@ -147,25 +147,4 @@ static uint32_t put_page_of_objects(struct request *r, struct private_ReadObject
     if (request_set_text(r, p.has_checked && !p.has_unchecked ? "" : stale, &a->stale) != 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return request_set_bytes(r, p.table.data, p.table.size, &a->table);
-}
-
-PRIVATE_OPERATION(ReadObjectsEx)
-{
-    return put_page_of_objects(r, a);
-}
-
-/* Only libraries of 1.8.0 call this. */
-PRIVATE_OPERATION(ReadObjects)
-{
-    struct private_ReadObjectsEx page = {.types = a->types,
-                                         .name = a->name,
-                                         .selection = a->selection,
-                                         .parts = a->parts,
-                                         .skipped = a->skipped};
-    const uint32_t code = put_page_of_objects(r, &page);
-    a->revision = page.revision;
-    a->quorate = feed_has_quorum(pipeline_feed(r->service->pipeline));
-    a->has_more = page.has_more;
-    a->table = page.table;
-    return code;
 }

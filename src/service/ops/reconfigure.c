@@ -4,19 +4,9 @@
 #include "engine/fixed_parameter.h"
 #include "model/reconfiguration.h"
 #include "service/explain.h"
-#include "service/node/node_work.h"
 #include "service/ops/preview.h"
-#include "service/ops/survey.h"
 
 /* The operations that change the private properties of several resources, and preview that. */
-
-struct reconfigure_call {
-    struct model_command command;
-    struct rpc_bytes *preview; /* NULL for the real request */
-    const char *old_node;      /* a node that does not know the command, or NULL */
-};
-
-/* ---- the command ---- */
 
 static uint32_t check_asked_part(struct request *r, const struct resource *resource,
                                  const struct model_command *part)
@@ -112,65 +102,17 @@ static uint32_t make_reconfiguration(struct request *r, const struct rpc_bytes *
     return code;
 }
 
-/* ---- the other nodes ---- */
-
-static void on_node_told_of_reconfigure(struct survey *s, const struct survey_answer *a)
-{
-    struct reconfigure_call *c = s->context;
-    if (a->code != ERR_INVALID_FUNCTION)
-        return;
-    c->old_node = request_text(s->request, a->node);
-    s->lacks_memory |= !c->old_node;
-}
-
-static void pass_reconfiguration_on(struct request *r, struct reconfigure_call *c)
-{
-    if (!c->preview) {
-        request_end(r, &c->command, ERR_SUCCESS);
-        return;
-    }
-    const uint32_t code = preview_commands(r, &c->command, 1, c->preview);
-    if (code != REQUEST_PENDING)
-        request_reply(r, code);
-}
-
-static void on_nodes_told_of_reconfigure(struct survey *s)
-{
-    struct reconfigure_call *c = s->context;
-    uint32_t code = survey_error(s);
-    if (!code && c->old_node) {
-        request_explain(s->request, "node '%s' runs an older release; finish the upgrade first",
-                        c->old_node);
-        code = ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
-    }
-    if (code)
-        request_reply(s->request, code);
-    else
-        pass_reconfiguration_on(s->request, c);
-}
-
-/* Any node may become the leader, and must then continue the request. A node that gives no answer
- * stops nothing, because the request may be an urgent revert. */
+/* Makes the request, or previews it if `preview` is not NULL. */
 static uint32_t serve_reconfiguration(struct request *r, const struct rpc_bytes *parts,
                                       struct rpc_bytes *preview)
 {
-    struct reconfigure_call *c = request_alloc(r, sizeof(*c));
-    if (!c)
-        return ERR_NOT_ENOUGH_MEMORY;
-    *c = (struct reconfigure_call){.preview = preview};
-    const uint32_t code = make_reconfiguration(r, parts, &c->command);
+    struct model_command *command = request_alloc(r, sizeof(*command));
+    const uint32_t code = command ? make_reconfiguration(r, parts, command) : ERR_NOT_ENOUGH_MEMORY;
     if (code)
         return code;
-    struct survey *s = survey_begin(r, SURVEY_TIMEOUT_USEC, on_nodes_told_of_reconfigure, c);
-    if (!s)
-        return ERR_NOT_ENOUGH_MEMORY;
-    const struct map *nodes = model_objects(request_model(r), OBJECT_NODE);
-    for (const struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
-        const struct node *n = e->value;
-        if (survey_can_ask(n) && !text_equal(n->o.name, r->service->options->node_name))
-            survey_ask(s, n->o.name, KNOWS_RECONFIGURE, "", on_node_told_of_reconfigure);
-    }
-    survey_unref(s);
+    if (preview)
+        return preview_commands(r, command, 1, preview);
+    request_end(r, command, ERR_SUCCESS);
     return REQUEST_PENDING;
 }
 

@@ -92,11 +92,11 @@ static void search_parts(struct session *s, uint32_t types, const char *name, co
     for (uint8_t part = PART_NAME; part < PART_LIST_END; part++)
         if (part < PART_STRING_END || part >= PART_FIRST_LIST)
             buffer_append(&parts, &part, 1);
-    struct private_ReadObjects a = {.types = types,
-                                    .name = (char *)name,
-                                    .parts = {.data = parts.data, .size = (uint32_t)parts.size}};
-    CALL(s, private, ReadObjects, &a);
-    require("ReadObjects", a.result);
+    struct private_ReadObjectsEx a = {.types = types,
+                                      .name = (char *)name,
+                                      .parts = {.data = parts.data, .size = (uint32_t)parts.size}};
+    CALL(s, private, ReadObjectsEx, &a);
+    require("ReadObjectsEx", a.result);
     for (const char *c = text; *c; c++)
         buffer_printf(&digits, "%02x", (uint8_t)*c);
     buffer_append(&digits, "", 1);
