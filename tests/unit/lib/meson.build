@@ -3,13 +3,13 @@ windows_basics = ['windows/error', 'windows/memory', 'windows/wide']
 translation = {'sources': ['test_translate.c'], 'product': ['change/control_translate', 'windows/wide']}
 
 foreach name, t : {
-  'lib-addresses': {'product': windows_basics + ['lib/addresses', 'lib/remote_cluster'], 'needs': [rpc_dep, frozen_clock_dep],
+  'lib-addresses': {'product': windows_basics + ['lib/session/addresses', 'lib/session/remote_cluster'], 'needs': [rpc_dep, frozen_clock_dep],
                     'wrap': ['getaddrinfo', 'rpc_client_call', 'slow_job_run']},
-  'lib-notify_name': {'product': windows_basics + ['lib/notify_name']},
-  'lib-port_descriptor': {'product': ['lib/notify_event', 'windows/handles'], 'needs': feed_dep},
-  'lib-session_steps': {'product': windows_basics + ['lib/addresses', 'lib/session', 'lib/session_call',
-                          'lib/session_connect', 'lib/session_copy', 'lib/session_journal', 'lib/session_majority',
-                          'lib/session_report', 'lib/session_watch'],
+  'lib-notify_name': {'product': windows_basics + ['lib/notify/name']},
+  'lib-port_descriptor': {'product': ['lib/notify/event', 'windows/handles'], 'needs': feed_dep},
+  'lib-session_steps': {'product': windows_basics + ['lib/session/addresses', 'lib/session/session', 'lib/session/call',
+                          'lib/session/connect', 'lib/session/copy', 'lib/session/journal', 'lib/session/majority',
+                          'lib/session/report', 'lib/session/watch'],
                         'flags': '-DVERSION="@0@"'.format(meson.project_version()),
                         'sources': ['test_session_steps.c', 'scripted_nodes.c'], 'needs': [feed_dep, rpc_dep, frozen_clock_dep],
                         'wrap': ['poll', 'pthread_cond_timedwait', 'pthread_cond_wait', 'session_majority_start']},
