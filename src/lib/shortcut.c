@@ -177,6 +177,7 @@ static uint32_t find_object_with_guess(struct api_object *o)
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
 
     pthread_mutex_lock(&s->lock);
+    const uint64_t generation = s->generation;
     const struct feed *feed = find_own_feed_locked(s);
     const bool wants_feed = !feed && !s->remote && c->guesses[o->type].size > 0 &&
                             ++c->unproven_guesses % GUESSES_BEFORE_FEED == 0;
