@@ -3,6 +3,7 @@
 
 #include "model/colocation.h"
 #include "model/disk.h"
+#include "model/shown_state.h"
 
 const struct group *command_find_started_group(const struct model *m,
                                                const struct model_command *in)
@@ -32,6 +33,31 @@ static int starts_add_earlier_groups(struct starts *s, const struct model *m, co
     int e = start_order_closure(m, g, &before);
     for (size_t i = 0; i < before.groups.count && e == 0; i++)
         e = starts_add_group(s, before.groups.items[i]);
+    return e;
+}
+
+static bool is_on_its_way(const struct starts *s, const struct resource *r)
+{
+    const uint32_t state = object_shown_state(&r->o);
+    return list_contains(&s->resources, r) ||
+           (r->want_online && (state == RESOURCE_ONLINE || state == RESOURCE_ONLINE_PENDING));
+}
+
+/* If one of several alternatives is online or coming up, the others stay as they are. */
+static int starts_add_with_providers(struct starts *s, const struct resource *r)
+{
+    if (list_contains(&s->resources, r))
+        return 0;
+    int e = list_append(&s->resources, (void *)r);
+    for (size_t i = 0, end; i < r->providers.count && e == 0; i = end) {
+        bool has_one = false;
+        end = dependency_alternatives(r, i);
+        for (size_t k = i; k < end; k++)
+            has_one |= is_on_its_way(s, r->providers.items[k]);
+        for (size_t k = i; k < end && e == 0; k++)
+            if (!has_one || is_on_its_way(s, r->providers.items[k]))
+                e = starts_add_with_providers(s, r->providers.items[k]);
+    }
     return e;
 }
 
@@ -134,7 +160,7 @@ int command_list_starts(const struct model *m, const struct model_command *in, s
     if (in->kind == COMMAND_ONLINE_GROUP)
         e = starts_add_group(ret, g);
     else
-        e = dependency_closure(model_resource(m, in->object_id), PROVIDERS, &ret->resources);
+        e = starts_add_with_providers(ret, model_resource(m, in->object_id));
     return e < 0 ? e : starts_add_earlier_groups(ret, m, g);
 }
 
