@@ -7,42 +7,68 @@ import os
 import re
 from collections.abc import Iterator
 from contextlib import ExitStack
+from functools import cached_property
 
 import interfaces_meter as meter
 from interfaces_live import rows_of_live_events, rows_of_writes
-from interfaces_rows import LINEAR, Row, rows_of_all_objects, rows_of_events, rows_of_one_object
+from interfaces_rows import (LINEAR, Row, rows_of_all_objects, rows_of_events,
+                             rows_of_many_properties, rows_of_one_object)
 from interfaces_sides import SHAPES, Cluster, Pacemaker, Peers, Shape, SingleMachine
 
 EVENTS_PER_RESOURCE = 10
 
 
-def make_rows(stack: ExitStack, build: str, size: int, shape_name: str) -> Iterator[Row]:
-    """Sets up all sides. A row is measured before the next one is made."""
-    cluster: Cluster
-    if shape_name == "pacemaker":
-        cluster = Pacemaker(stack, build, size, SHAPES[shape_name])
-    else:
-        cluster = SingleMachine(stack, build, size, SHAPES[shape_name])
-        # A resource that fails again would use up its restarts. The failures also make most of the events.
-        failures = min(cluster.fail_each_fourth(first) for first in (2, 3))
-        yield Row("a failure of each fourth", lambda: failures, None, LINEAR)
-    count = min(size * EVENTS_PER_RESOURCE, cluster.revision())
-    peers = Peers(cluster, count)
-    cluster.serve()
-    yield from rows_of_all_objects(cluster, peers)
-    yield from rows_of_one_object(cluster, peers)
-    yield from rows_of_events(cluster, peers, count)
-    if isinstance(cluster, SingleMachine):  # the peers write on one machine too
-        yield from rows_of_live_events(cluster, peers)
-        yield from rows_of_writes(cluster, peers)
-    if shape_name == "usual":
-        daemons = SingleMachine(stack, build, size // 10, Shape(agent="daemon"))
-        yield Row("the start beside a tenth as many daemons", daemons.restart, None, LINEAR)
-        wide = SingleMachine(stack, build, size, SHAPES["many-properties"])
-        wide.serve()
-        for row in rows_of_all_objects(wide, peers):
-            if row.name in ("export", "status"):
-                yield row._replace(name=f"{row.name}, 30 properties each")
+class Bench:
+    """The rows at one size, in parts. A part sets up only what it needs, and a row is measured
+    before the next one is made."""
+
+    def __init__(self, stack: ExitStack, build: str, size: int, shape_name: str) -> None:
+        self.stack, self.build, self.size, self.shape_name = stack, build, size, shape_name
+
+    def single_machine(self, size: int, shape: Shape) -> SingleMachine:
+        return SingleMachine(self.stack, self.build, size, shape)
+
+    @cached_property
+    def cluster(self) -> Cluster:
+        cluster: Cluster
+        if self.shape_name == "pacemaker":
+            cluster = Pacemaker(self.stack, self.build, self.size, SHAPES[self.shape_name])
+        else:
+            cluster = machine = self.single_machine(self.size, SHAPES[self.shape_name])
+            # A resource that fails again would use up its restarts. The failures also make most of
+            # the events.
+            self.failure_seconds = min(machine.fail_each_fourth(first) for first in (2, 3))
+        cluster.serve()
+        return cluster
+
+    @cached_property
+    def peers(self) -> Peers:
+        return Peers(self.cluster, min(self.size * EVENTS_PER_RESOURCE, self.cluster.revision()))
+
+    def reads(self) -> Iterator[Row]:
+        if isinstance(self.cluster, SingleMachine):
+            yield Row("a failure of each fourth", lambda: self.failure_seconds, None, LINEAR)
+        yield from rows_of_all_objects(self.cluster, self.peers)
+        yield from rows_of_one_object(self.cluster, self.peers)
+        yield from rows_of_events(self.cluster, self.peers, self.peers.event_count)
+
+    def changes(self) -> Iterator[Row]:
+        if isinstance(self.cluster, SingleMachine):  # the peers write on one machine too
+            yield from rows_of_live_events(self.cluster, self.peers)
+            yield from rows_of_writes(self.cluster, self.peers)
+
+    def daemons(self) -> Iterator[Row]:
+        if self.shape_name == "usual":
+            cluster = self.single_machine(self.size // 10, Shape(agent="daemon"))
+            yield Row("the start beside a tenth as many daemons", cluster.restart, None, LINEAR)
+
+    def properties(self) -> Iterator[Row]:
+        if self.shape_name == "usual":
+            cluster = self.single_machine(self.size, SHAPES["many-properties"])
+            yield from rows_of_many_properties(cluster, Peers(cluster, self.size))
+
+
+PARTS = ["reads", "changes", "daemons", "properties"]
 
 
 def main() -> None:
@@ -50,6 +76,7 @@ def main() -> None:
     parser.add_argument("build")
     parser.add_argument("--sizes", type=int, nargs="+", default=[1000, 10000], help="numbers of resources")
     parser.add_argument("--shape", choices=SHAPES, default="usual")
+    parser.add_argument("--parts", choices=PARTS, nargs="+", default=PARTS)
     parser.add_argument("--only", default="", help="a regular expression for the names of rows")
     arguments = parser.parse_args()
     build = os.path.realpath(arguments.build)
@@ -59,7 +86,8 @@ def main() -> None:
     for size in sorted(arguments.sizes):
         print(f"== {size:,} resources, {arguments.shape}\n{'':42}{'ms':>9}  {'compared with':26}{'ms':>9}{'ratio':>7}{'target':>7}")
         with ExitStack() as stack:
-            for row in make_rows(stack, build, size, arguments.shape):
+            bench = Bench(stack, build, size, arguments.shape)
+            for row in (row for part in arguments.parts for row in getattr(bench, part)()):
                 if not re.search(arguments.only, row.name):
                     continue
                 ours, *theirs = meter.least_in_turns(row.measure, *([row.peer.measure] if row.peer else []))

@@ -80,8 +80,7 @@ def rows_of_writes(c: Cluster, peers: Peers) -> Iterator[Row]:
     def repeated(call: str) -> str:
         return f"len([{call} for v in map(str, range(time.time_ns(), 1 << 63)[:{WRITES}])])"
 
-    etcdctl = Peer("etcdctl put",
-                   command(["etcdctl", "--endpoints", peers.url, "put", "/w"], peers.etcd))
+    etcdctl = Peer("etcdctl put", command([*peers.etcdctl, "put", "/w"], peers.etcd))
     yield Row("registry set", command(c.argv("registry", "set", "Bench", "Value"), c.pids),
               etcdctl, HALF)
     yield Row("resource set", command(c.argv("resource", "set", name), c.pids, "Description="),

@@ -31,9 +31,23 @@ class Row(NamedTuple):
     target: float
 
 
+def ranged_read(c: Cluster, peers: Peers, prefix: str) -> Peer:
+    argv = [*peers.etcdctl, "get", "--prefix", prefix]
+    return Peer("etcdctl get --prefix", meter.command(argv, peers.etcd, c.has_all_resources))
+
+
+def rows_of_many_properties(c: Cluster, peers: Peers) -> Iterator[Row]:
+    """The peer of `export` holds the properties too. `status` shows none, and nor does its peer."""
+    peers.fill_etcd([(f"/p/{c.resource(i)}", peers.describe(i, properties=c.shape.values()))
+                     for i in range(c.size)])
+    meter.settle(peers.etcd)
+    for name, prefix in ("export", "/p/"), ("status", "/r/"):
+        yield Row(f"{name}, {c.shape.properties} properties each",
+                  c.command([name], c.has_all_resources), ranged_read(c, peers, prefix), HALF)
+
+
 def rows_of_all_objects(c: Cluster, peers: Peers) -> Iterator[Row]:
-    etcd = Peer("etcdctl get --prefix", meter.command(["etcdctl", "--endpoints", peers.url, "get", "--prefix", "/r/"], peers.etcd,
-                                                      c.has_all_resources))
+    etcd = ranged_read(c, peers, "/r/")
     if isinstance(c, SingleMachine):  # an export leaves out what Pacemaker's tools have configured
         yield Row("export", c.command(["export"], c.has_all_resources), etcd, HALF)
     for words in ["resource", "list"], ["resource", "list", "--format", "json"], ["status"], ["status", "--format", "json"]:

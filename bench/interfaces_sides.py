@@ -25,6 +25,10 @@ class Shape(NamedTuple):
     properties: int = 1
     agent: str = "idle"
 
+    def values(self) -> dict[str, str]:
+        """Returns the private properties of each resource."""
+        return {f"Value{i}": "sleep 999" for i in range(self.properties)}
+
 
 SHAPES = {"usual": Shape(), "long-names": Shape(suffix="-Zürich" * 17), "one-group": Shape(group_size=1 << 30),
           "many-properties": Shape(properties=30), "pacemaker": Shape(group_size=1, properties=0)}
@@ -88,7 +92,7 @@ class SingleMachine(Cluster):
             if number % shape.group_size == 0:
                 groups.append(self.api.create_group(self.group(number)))
             resource = self.api.create_resource(self.resource(number), group=self.group(number), type="Bench",
-                                                properties={f"Value{i}": "sleep 999" for i in range(shape.properties)})
+                                                properties=shape.values())
             if previous and number % 4 == 1:
                 resource.depend_on(previous)
             previous = resource
@@ -175,22 +179,20 @@ class Peers:
     """etcd and Redis, with a JSON value of seven fields for each resource, and twelve fields for each event."""
 
     def __init__(self, cluster: Cluster, event_count: int) -> None:
+        self.cluster, self.event_count = cluster, event_count
         folder, size = cluster.folder, cluster.size
         self.url, peer_url = (f"http://127.0.0.1:{meter.free_port()}" for _ in range(2))
         self.etcd = [meter.start_server(cluster.stack, "etcd", "--data-dir", f"{folder}/etcd", "--listen-client-urls", self.url,
                                         "--advertise-client-urls", self.url, "--listen-peer-urls", peer_url,
                                         "--initial-advertise-peer-urls", peer_url, "--initial-cluster", f"default={peer_url}").pid]
         self.redis = [meter.start_server(cluster.stack, "redis-server", "--port", "0", "--unixsocket", f"{folder}/redis", "--save", "").pid]
+        self.etcdctl = ["etcdctl", "--endpoints", self.url]
         self.redis_cli = ["redis-cli", "-s", f"{folder}/redis"]
         self.redis_py = f"import redis, hiredis\nr = redis.Redis(unix_socket_path='{folder}/redis', decode_responses=True)\nr.ping()"
         meter.until(lambda: meter.succeeds(*self.redis_cli, "ping") and meter.succeeds(*curl(f"{self.url}/health", "--fail")), "the peers")
 
-        def identify(number: int) -> dict[str, object]:
-            return {"name": cluster.resource(number), "id": f"{number:08x}-5f2c-4b7e-9a31-0c6d8e4f7a21", "owner": "node1",
-                    "group": cluster.group(number), "type": "Bench"}
-
-        objects = {cluster.resource(i): json.dumps({**identify(i), "state": "Online", "detail": ""}, ensure_ascii=False) for i in range(size)}
-        events = [{"revision": i + 1, "time": "2027-01-05T06:00:00.123456789Z", "kind": "resource.state", **identify(i % size),
+        objects = {cluster.resource(i): self.describe(i) for i in range(size)}
+        events = [{"revision": i + 1, "time": "2027-01-05T06:00:00.123456789Z", "kind": "resource.state", **self.identify(i % size),
                    "old": "OnlinePending", "new": "Online", "reason": "request", "program": "python3"} for i in range(event_count)]
         self.event = {name: str(value) for name, value in events[0].items()}
         self.fill_etcd([(f"/r/{name}", value) for name, value in objects.items()] +
@@ -198,6 +200,16 @@ class Peers:
         self.fill_redis([["HSET", "r", name, value] for name, value in objects.items()] +
                         [["XADD", "e", "*", *(str(part) for field in event.items() for part in field)] for event in events])
         meter.settle(self.etcd)
+
+    def identify(self, number: int) -> dict[str, object]:
+        return {"name": self.cluster.resource(number),
+                "id": f"{number:08x}-5f2c-4b7e-9a31-0c6d8e4f7a21", "owner": "node1",
+                "group": self.cluster.group(number), "type": "Bench"}
+
+    def describe(self, number: int, **more: object) -> str:
+        """Returns the value of a resource."""
+        return json.dumps({**self.identify(number), "state": "Online", "detail": "", **more},
+                          ensure_ascii=False)
 
     def fill_etcd(self, pairs: list[tuple[str, str]]) -> None:
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
