@@ -619,6 +619,22 @@ static uint32_t serve_control(struct control *c, enum control_object on,
     return result;
 }
 
+uint32_t control_set_properties(struct request *r, const struct object *o, bool is_common,
+                                const struct rpc_bytes *list, struct model_command *command)
+{
+    const enum control_object on = o->type == OBJECT_CLUSTER ? ON_CLUSTER
+                                   : o->type == OBJECT_GROUP ? ON_GROUP
+                                                             : ON_RESOURCE;
+    const uint32_t function =
+        is_common ? CONTROL_SET_COMMON_PROPERTIES : CONTROL_SET_PRIVATE_PROPERTIES;
+    struct control c = {.request = r,
+                        .model = request_model(r),
+                        .object = o,
+                        .code = (uint32_t)on << 24 | function,
+                        .input = list};
+    return serve_control(&c, on, command);
+}
+
 uint32_t control_prepare_creation(struct request *r, const struct model_command *command)
 {
     struct creation first;

@@ -41,6 +41,10 @@ uint32_t control_flags(const struct object *o); /* returns CLUS_FLAGS */
 /* Treats the properties of a new resource as the codes that set them do. Returns REQUEST_PENDING or
  * a Win32 code. */
 uint32_t control_prepare_creation(struct request *r, const struct model_command *command);
+/* Does what the code that sets an object's common or private properties does. The list's data must
+ * last until the reply. Returns REQUEST_PENDING or a Win32 code. */
+uint32_t control_set_properties(struct request *r, const struct object *o, bool is_common,
+                                const struct rpc_bytes *list, struct model_command *command);
 
 /* These choose a node and send it a question. They return REQUEST_PENDING or a Win32 code. */
 uint32_t ask_node(const struct control *c, const struct node *n,
