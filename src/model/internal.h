@@ -227,9 +227,9 @@ void resource_type_redefine(struct model *m, struct resource_type *t, struct res
     } while (0)
 
 /* The handlers of commands.def. */
-#define MODEL_COMMAND(symbol, name)                                                                \
+#define MODEL_COMMAND(symbol, name, reach)                                                         \
     uint32_t handle_##name(struct model *m, const struct model_command *in);
-#define ENGINE_COMMAND(symbol, name)
+#define ENGINE_COMMAND(symbol, name, reach)
 #include "model/commands.def"
 #undef MODEL_COMMAND
 #undef ENGINE_COMMAND

@@ -412,8 +412,8 @@ static uint32_t handle_await_forecast(struct failover *, const struct model_comm
 static uint32_t dispatch_command(struct failover *f, const struct model_command *in)
 {
     switch (in->kind) {
-#define MODEL_COMMAND(symbol, name)
-#define ENGINE_COMMAND(symbol, name)                                                               \
+#define MODEL_COMMAND(symbol, name, reach)
+#define ENGINE_COMMAND(symbol, name, reach)                                                        \
     case COMMAND_##symbol:                                                                         \
         return model_cluster(f->model) ? handle_##name(f, in) : ERR_CLUSTER_NODE_NOT_READY;
 #include "model/commands.def"

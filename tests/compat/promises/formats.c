@@ -232,8 +232,9 @@ static void print_commands(void)
                                           .size = 4};
     model_command_encode(&command, &b);
     print_buffer("command", &b);
-#define MODEL_COMMAND(symbol, name) printf("format command: %s\n", command_name(COMMAND_##symbol));
-#define ENGINE_COMMAND(symbol, name) MODEL_COMMAND(symbol, name)
+#define MODEL_COMMAND(symbol, name, reach)                                                         \
+    printf("format command: %s\n", command_name(COMMAND_##symbol));
+#define ENGINE_COMMAND(symbol, name, reach) MODEL_COMMAND(symbol, name, reach)
 #include "model/commands.def"
 }
 
