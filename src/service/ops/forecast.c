@@ -109,7 +109,7 @@ static int add_conditions_and_health(const struct request *r, const json_t *stor
                                      json_t *forecast)
 {
     const struct pipeline *p = r->service->pipeline;
-    const bool may_fold = read_forecast_query(r).may_fold;
+    const bool may_fold = ((const struct private_GetForecastEx *)r->args)->may_fold;
     json_t *warnings = json_object_get(forecast, "warnings");
     if (conditions_append_own(warnings, r->service) < 0 ||
         conditions_append_ignored_values(warnings, request_model(r)) < 0)
