@@ -25,6 +25,7 @@ static const char commands[] =
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
     "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
     "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure CheckCreation ReportListener "
+    "SetProperties "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
 static bool is_command(const struct rpc_op *op)
