@@ -214,16 +214,6 @@ static void add_configured_objects(struct configuration *c, size_t part_count)
 
 /* ---- reading ---- */
 
-/* A handle's access does not tell: an operator gets GENERIC_ALL, and sees no secrets. This call
- * needs full access, and looks at that first. */
-static bool learn_access(struct known_types *types)
-{
-    const DWORD r = ClusportCheckResource(types->cli->cluster, L"", NULL, 0);
-    types->is_reader = r == ERROR_ACCESS_DENIED;
-    SetLastError(r);
-    return types->is_reader || r == ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
-}
-
 static bool read_cluster_and_nodes(struct cli *cli, struct configuration *c)
 {
     const CLUSPORT_OBJECTS *all = c->cluster_answer = read_object_parts(
@@ -245,7 +235,7 @@ bool configuration_read(struct cli *cli, const char *const *groups, bool with_co
     *ret = (struct configuration){.groups_by_name = or_exit(map_create()),
                                   .resources_by_name = or_exit(map_create()),
                                   .types.cli = cli};
-    if (!read_cluster_and_nodes(cli, ret) || !learn_access(&ret->types))
+    if (!read_cluster_and_nodes(cli, ret) || !known_types_learn_access(&ret->types))
         return false;
     const CLUSPORT_SELECTION selection = {.cbSize = sizeof(selection), .ppszGroups = groups};
     CLUSPORT_QUERY query = {.dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP) |

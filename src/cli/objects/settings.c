@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <jansson.h>
+#include <clusport.h>
 
 #include "base/array.h"
 #include "base/secret_value.h"
@@ -113,6 +113,7 @@ struct known_property {
 struct known_type {
     json_t *definition, *declared;
     struct map *secrets;
+    json_t *secret_names;
     size_t required_count;
     struct map *properties;       /* struct known_property */
     struct known_property *first; /* of the last list */
@@ -139,8 +140,12 @@ static struct known_type *find_known_type(struct known_types *types, const char 
     }
     t->properties = or_exit(map_create());
     t->secrets = or_exit(type_secrets_read(t->definition));
-    JSON_FOREACH (entry, json_object_get(t->definition, "properties"))
+    t->secret_names = or_exit(json_array());
+    JSON_FOREACH (entry, json_object_get(t->definition, "properties")) {
         t->required_count += is_required_property(entry);
+        if (type_secrets_have(t->secrets, json_text_field(entry, "name")))
+            json_push(t->secret_names, json_string(json_text_field(entry, "name")));
+    }
     return or_exit(map_put(types->by_name, name, t) == 0 ? t : NULL);
 }
 
@@ -167,6 +172,22 @@ static struct known_property *find_known_property(struct known_type *t, const ch
     return or_exit(map_put(t->properties, name, p) == 0 ? p : NULL);
 }
 
+bool known_type_withholds(struct known_types *types, const char *type, const char *name)
+{
+    const struct known_property *p = find_known_property(find_known_type(types, type), name);
+    return p->is_secret || p->is_command;
+}
+
+/* A handle's access does not tell: an operator gets GENERIC_ALL, and sees no secrets. This call
+ * needs full access, and looks at that first. */
+bool known_types_learn_access(struct known_types *types)
+{
+    const DWORD r = ClusportCheckResource(types->cli->cluster, L"", NULL, 0);
+    types->is_reader = r == ERROR_ACCESS_DENIED;
+    SetLastError(r);
+    return types->is_reader || r == ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
+}
+
 void known_types_fini(struct known_types *types)
 {
     if (!types->by_name)
@@ -181,6 +202,7 @@ void known_types_fini(struct known_types *types)
         map_destroy(t->secrets);
         json_decref(t->definition);
         json_decref(t->declared);
+        json_decref(t->secret_names);
         free(t);
     }
     map_destroy(TAKE_PTR(types->by_name));
@@ -219,6 +241,7 @@ void settings_of_common(const struct known_types *types, const char *list,
 {
     ret->count = 0;
     ret->needs_unchecked = false;
+    ret->secret_names = NULL;
     for (struct listed_property p; next_listed_property(&list, &p);)
         add_setting(ret, types->is_reader, &p, OMISSION_NONE);
 }
@@ -275,6 +298,7 @@ void settings_of_private(struct known_types *types, const char *type, const char
     size_t required_count = 0, declared_count = 0;
     ret->count = 0;
     ret->needs_unchecked = false;
+    ret->secret_names = t->secret_names;
     for (struct listed_property p; next_listed_property(&list, &p);) {
         struct known_property *k = *known;
         if (!k || strcmp(k->name, p.name) != 0)

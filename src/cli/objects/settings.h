@@ -2,6 +2,8 @@
 #ifndef CLI_OBJECTS_SETTINGS_H
 #define CLI_OBJECTS_SETTINGS_H
 
+#include <jansson.h>
+
 #include "base/buffer.h"
 #include "base/map.h"
 #include "cli/cli.h"
@@ -34,7 +36,8 @@ struct object_setting {
 struct object_settings {
     struct object_setting *items;
     size_t count, capacity;
-    bool needs_unchecked; /* `resource create` would refuse these private properties */
+    bool needs_unchecked;       /* `resource create` would refuse these private properties */
+    const json_t *secret_names; /* an array of the secrets that the type lists, set or not */
 };
 void object_settings_fini(struct object_settings *s);
 
@@ -46,6 +49,10 @@ struct known_types {
     struct map *by_name;
 };
 void known_types_fini(struct known_types *types);
+/* Sets `is_reader`. On failure it returns false, and the last error says why. */
+[[nodiscard]] bool known_types_learn_access(struct known_types *types);
+/* Returns whether readers get no value of this private property. */
+bool known_type_withholds(struct known_types *types, const char *type, const char *name);
 
 /* `list` is ClusportPartPrivate. `type` is NULL for a group. The result has the declared properties
  * in their type's order, and then the others sorted by name. */

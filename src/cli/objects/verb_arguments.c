@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/objects/verb_arguments.h"
 
+#include <string.h>
+
 #include "cli/text/diagnostics.h"
 
 #define SECRET_OPTION(a)                                                                           \
     {.name = "--secret",                                                                           \
      .list = &(a)->secrets,                                                                        \
      .wanted = "the name of a property, and takes its value from standard input"}
+#define SECRET_FILE_OPTION(a)                                                                      \
+    {.name = "--secret-file", .list = &(a)->secret_files, .wanted = "PROPERTY=PATH"}
 
 /* Takes the options, which point into *ret, and then the name and at most `most` items. */
 static int take_name_and_items(const struct cli *cli, enum cli_object_type kind, int argc,
@@ -21,6 +25,11 @@ static int take_name_and_items(const struct cli *cli, enum cli_object_type kind,
         return cli_usage(cli, "%s is missing", kind == CLI_GROUP ? "GROUP" : "RESOURCE");
     if (argc - 2 > most)
         return cli_bad_argument(cli, argv[2 + most]);
+    for (int i = 0; i < ret->secret_files.count; i++) {
+        const char *option = ret->secret_files.items[i], *equals = strchr(option, '=');
+        if (!equals || equals == option || !equals[1])
+            return cli_usage(cli, "--secret-file needs PROPERTY=PATH");
+    }
     ret->name = argv[1];
     ret->items = argv + 2;
     ret->count = argc - 2;
@@ -38,6 +47,7 @@ int take_creation_arguments(const struct cli *cli, enum cli_object_type kind, in
                                      {.name = "--common", .is_given = &ret->is_common},
                                      {.name = "--unchecked", .is_given = &ret->is_unchecked},
                                      SECRET_OPTION(ret),
+                                     SECRET_FILE_OPTION(ret),
                                      {}};
     const int exit_code = take_name_and_items(
         cli, kind, argc, argv, options, is_group ? 0 : ACCEPT_PROPERTIES, is_group ? 0 : argc, ret);
@@ -65,12 +75,13 @@ int take_setting_arguments(const struct cli *cli, enum cli_object_type kind, boo
     const struct option options[] = {{.name = "--common", .is_given = &ret->is_common},
                                      unsets ? (struct option){} : unchecked,
                                      SECRET_OPTION(ret),
+                                     SECRET_FILE_OPTION(ret),
                                      {}};
     const int exit_code =
         take_name_and_items(cli, kind, argc, argv, options,
                             unsets ? ACCEPT_PROPERTY_NAMES : ACCEPT_PROPERTIES, argc, ret);
     /* After an option the list may be empty, as in a script with `--common $PROPERTIES`. */
-    if (exit_code != 0 || ret->count + ret->secrets.count > 0 ||
+    if (exit_code != 0 || ret->count + ret->secrets.count + ret->secret_files.count > 0 ||
         (!unsets && (ret->is_common || ret->is_unchecked)))
         return exit_code;
     return cli_usage(cli, "%s is missing", unsets ? "PROPERTY" : "PROPERTY=VALUE");
@@ -97,6 +108,14 @@ int take_dependency_arguments(const struct cli *cli, enum cli_object_type kind, 
                ? exit_code
                : cli_usage(cli, "%s is missing",
                            kind == CLI_GROUP ? "EARLIER-GROUP" : "PROVIDER|EXPRESSION");
+}
+
+int take_renaming_arguments(const struct cli *cli, enum cli_object_type kind, int argc, char **argv,
+                            struct verb_arguments *ret)
+{
+    const struct option options[] = {{.name = "--force", .is_given = &ret->is_forced}, {}};
+    const int exit_code = take_name_and_items(cli, kind, argc, argv, options, 0, 1, ret);
+    return exit_code || ret->count == 1 ? exit_code : cli_usage(cli, "NEW-NAME is missing");
 }
 
 int take_group_deletion_arguments(const struct cli *cli, int argc, char **argv,

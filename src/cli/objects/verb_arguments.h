@@ -10,10 +10,11 @@
 
 struct verb_arguments {
     const char *name;
-    char **items; /* the properties, the nodes or the provider; they are in argv */
+    char **items; /* the properties, the nodes, the provider or the new name; they are in argv */
     int count;
     const char *group, *type;
-    struct value_list secrets; /* argv has room for one more item for each */
+    /* These have NAME, and NAME=PATH. argv has room for one more item for each. */
+    struct value_list secrets, secret_files;
     bool is_common, is_unchecked, is_forced, is_recursive, may_exist;
 };
 
@@ -27,6 +28,8 @@ int take_owner_arguments(const struct cli *cli, enum cli_object_type kind, int a
                          struct verb_arguments *ret);
 int take_dependency_arguments(const struct cli *cli, enum cli_object_type kind, int argc,
                               char **argv, struct verb_arguments *ret);
+int take_renaming_arguments(const struct cli *cli, enum cli_object_type kind, int argc, char **argv,
+                            struct verb_arguments *ret);
 int take_group_deletion_arguments(const struct cli *cli, int argc, char **argv,
                                   struct verb_arguments *ret);
 

@@ -26,7 +26,7 @@ group online -x | group: '-x' is not understood$
 group create a --force=yes | group: '--force=yes' is not understood; did you mean '--force'?$
 group delete | group: GROUP is missing
 group list -x | group: '-x' is not understood, or its value is missing or invalid
-group rename | group: the name is missing
+group rename | group: GROUP is missing
 group rename a | group: NEW-NAME is missing
 group rename a b c | group: 'c' is not understood
 group rename a b --x | group: '--x' is not understood
