@@ -154,7 +154,7 @@ _clusport() {
         choices=$'--cluster\n--host\n--format\n--socket\n--help'
         case $command in
         # Their usage leaves out the rare options.
-        group | resource) choices+=$'\n--all\n--any\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
+        group | resource) choices+=$'\n--all\n--any\n--wait\n--timeout\n--state\n--object\n--group\n--type\n--node\n--common\n--secret\n--secret-file\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
         apply) choices+=$'\n--reason\n--accept-data-loss\n'$(_clusport_options apply) ;;
         ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
