@@ -1,9 +1,7 @@
-pages = ['clusapi.7', 'clusport-clients.7', 'clusport-disk.7', 'clusport-failures.7',
+pages = ['clusapi.7', 'clusport.1', 'clusport-clients.7', 'clusport-disk.7', 'clusport-failures.7',
   'clusport-notify.8', 'clusport-pacemaker.7', 'clusportd.8']
-index = []
 foreach command : command_pages
-  pages += 'clusport-@0@.1'.format(command[0])
-  index += ['.TP', '.BR clusport\\-@0@ (1)'.format(command[0]), command[1]]
+  pages += 'clusport-@0@.1'.format(command)
 endforeach
 if builds['clusportd'] and builds['clusport']
   pages += 'clusport-lab.1'
@@ -11,13 +9,12 @@ endif
 if builds['clusport-remote']
   pages += 'clusport-remote.8'
 endif
-main_page = configure_file(input: 'clusport.1.in', output: 'clusport.1', configuration: {'COMMAND_PAGES': '\n'.join(index)})
-install_man(pages, main_page)
 events_page = custom_target('clusport-events.7', input: '../../src/change/kinds.def', output: 'clusport-events.7',
   command: [files('events'), '@INPUT@', '@OUTPUT@'], install: true, install_dir: get_option('mandir') / 'man7')
 
 foreach page : pages
-  test('man-' + page, files('check-page'), args: files(page), suite: 'headers')
+  roff = custom_target(page, input: page + '.md', output: page, command: [files('to-roff'), '@INPUT@', '@OUTPUT@'],
+    depend_files: 'to-roff', install: true, install_dir: get_option('mandir') / 'man' + page.split('.')[1])
+  test('man-' + page, files('check-page'), args: roff, suite: 'headers')
 endforeach
-test('man-clusport.1', files('check-page'), args: main_page, suite: 'headers')
 test('man-clusport-events.7', files('check-page'), args: events_page, suite: 'headers')

@@ -166,8 +166,8 @@ class Checks(Nodes):
             self.serve(node, sys.executable, "-c", DATABASE, node)
             self.serve(node, "clusport", "serve", "--listen", f"10.0.0.{node[-1]}:12587", "--passwords", f"{FOLDER}/passwords",
                        "--tls-cert", f"{FOLDER}/servers.crt", "--tls-key", f"{FOLDER}/key")
-        manual = read(f"{SOURCE}/docs/man/clusport-serve.1").replace("\\-", "-")
-        text = manual[manual.index("listen db\n"):].partition(".fi\n")[0]
+        manual = read(f"{SOURCE}/docs/man/clusport-serve.1.md")
+        text = manual[manual.index("listen db\n"):].partition("```")[0]
         text = re.sub(r".*node2.*\n", lambda line: line[0] + line[0].replace("node2", "node3").replace(".2:", ".3:"), text)
         for theirs, ours in ("bind :5432", f"bind {FOLDER}/db"), ("/etc/haproxy/nodes", f"{FOLDER}/servers"), ("192.0.2.", "10.0.0."):
             self.assertIn(theirs, text)

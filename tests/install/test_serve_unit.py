@@ -20,8 +20,8 @@ URL = "https://localhost:12587"
 
 
 def commands_of_manual() -> str:
-    manual = read(f"{SOURCE}/docs/man/clusport-serve.1").replace("\\-", "-")
-    commands, = re.findall(r"^groupadd .*?(?=^\.fi)", manual, re.S | re.M)
+    manual = read(f"{SOURCE}/docs/man/clusport-serve.1.md")
+    commands, = re.findall(r"^groupadd .*?(?=^```)", manual, re.S | re.M)
     return str(commands)
 
 

@@ -22,7 +22,7 @@ READERS = {
     "docs/COMPATIBILITY.md docs/PACEMAKER.md": "cluster* machines.*",
     "docs/FIRST-STEPS.md": "servers.*",
     "*.md": "",
-    "docs/man/clusport-serve.1": f"{PACKAGES} release.* servers.*",
+    "docs/man/clusport-serve.1.md": f"{PACKAGES} release.* servers.*",
     "docs/man/*": f"{PACKAGES} release.*",
     "tests/compat/release/*": "release.*",
     "tests/cluster/month/*": "*.month",

@@ -1,4 +1,4 @@
-# The table of commands yields their source files, and the descriptions of those that have a manual page.
+# The table of commands yields their source files, and the names of those that have a manual page.
 command_sources = []
 command_pages = []
 foreach line : import('fs').read('../commands.def').split('\n')
@@ -9,7 +9,7 @@ foreach line : import('fs').read('../commands.def').split('\n')
       command_sources += files(name + '.c')
     endif
     if description != ''
-      command_pages += [[name, description]]
+      command_pages += name
     endif
   endif
 endforeach

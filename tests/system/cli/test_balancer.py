@@ -132,8 +132,8 @@ class Haproxy(PacemakerTest):
                        "-nodes -subj /CN=node1 -out nodes.crt -keyout key", shell=True, cwd=folder, check=True, capture_output=True)
         gateway = Gateway(self, "--listen", "127.0.0.1:0", "--passwords", f"{folder}/passwords",
                           "--tls-cert", f"{folder}/nodes.crt", "--tls-key", f"{folder}/key")
-        manual = read(f"{SOURCE}/docs/man/clusport-serve.1").replace("\\-", "-")
-        text = re.sub(r".*node2.*\n", "", manual[manual.index("listen db\n"):].partition(".fi\n")[0])
+        manual = read(f"{SOURCE}/docs/man/clusport-serve.1.md")
+        text = re.sub(r".*node2.*\n", "", manual[manual.index("listen db\n"):].partition("```")[0])
         for theirs, ours in ((":5432\n    mode", f"{folder}/db\n    mode"), ("12587", str(gateway.port)), ("/etc/haproxy", folder),
                              ("192.0.2.1:5432", f"127.0.0.1:{gateway.port}"), ("inter 1s", "inter 1s fastinter 20ms"),
                              ("/db-clone/", "/db/")):

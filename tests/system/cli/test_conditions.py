@@ -42,9 +42,9 @@ class Table(PacemakerTest):
     def test_each_kind(self):
         self.assertEqual(len(WEIGHTS), TABLE.count("CONDITION("))
         weights = {**WEIGHTS, "later-kind": "WEAKNESS"}
-        manual = read(f"{SOURCE}/docs/man/clusport-status.1").replace("\\-", "-")
+        manual = read(f"{SOURCE}/docs/man/clusport-status.1.md")
         for kind in WEIGHTS:
-            self.assertTrue(f"\\fB{kind}\\fR" in manual, f"the manual lacks {kind}")
+            self.assertTrue(f"`{kind}`" in manual, f"the manual lacks {kind}")
 
         self.start()
         url = self.spawn("serve", "--listen", "127.0.0.1:0").stdout.readline().strip()

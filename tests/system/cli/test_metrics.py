@@ -54,9 +54,9 @@ class OneMachine(CommandTest):
         samples = Target(self).scrape()
         for metric in "incidents_total", "downtime_seconds_total", "max_downtime_seconds_total", "in_incident":
             self.assertEqual([samples[of_group(metric, self.group, planned)] for planned in ("false", "true")], [0, 0])
-        with open(f"{SOURCE}/docs/man/clusport-history.1") as page:
-            section = page.read().partition(".SH CAUSES")[2].partition(".SH")[0].replace("\\", "")
-        self.assertEqual(set(re.findall(r'cause="([^"]*)"', " ".join(samples))), set(re.findall(r"^\.TP\n\.B (\S+)", section, re.M)))
+        with open(f"{SOURCE}/docs/man/clusport-history.1.md") as page:
+            section = page.read().partition("\n## CAUSES")[2].partition("\n## ")[0]
+        self.assertEqual(set(re.findall(r'cause="([^"]*)"', " ".join(samples))), set(re.findall(r"^- `(\S+)`\\$", section, re.M)))
 
     def test_planned(self):
         target = Target(self)

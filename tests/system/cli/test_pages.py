@@ -11,7 +11,7 @@ from commands import run
 from files import read
 from harness import BUILD, CLUSPORTD, SOURCE, main
 
-PAGES = os.path.join(SOURCE, "docs/man")
+PAGES = os.path.join(BUILD, "docs/man")
 OPTION = r"(?<![\w-])--[a-z][a-z-]*"
 EVERYWHERE = {"--cluster", "--format", "--host", "--socket", "--help", "--version"}  # options of clusport(1)
 
@@ -40,7 +40,7 @@ class Pages(unittest.TestCase):
             self.assertIn(name, asked.stdout)
 
     def test_each_command_has_its_page(self):
-        overview = section(os.path.join(BUILD, "docs/man/clusport.1"), "COMMANDS")
+        overview = section(os.path.join(PAGES, "clusport.1"), "COMMANDS")
         for name in commands():
             with self.subTest(name):
                 self.assertTrue(os.path.exists(os.path.join(PAGES, f"clusport-{name}.1")))
@@ -66,8 +66,8 @@ class Pages(unittest.TestCase):
         """The page names each field and word in the parser's tables."""
         known = set(re.findall(r'{"([a-z_-]+)", \w', read(f"{SOURCE}/src/model/type_format.c")))
         self.assertIn("check_level", known)
-        page = read(f"{PAGES}/clusport-type.1").split(".SH DEFINITION FILES")[1].split(".SH")[0]
-        described = re.findall(r"[a-z_-]+", page.replace("\\-", "-"))
+        page = read(f"{SOURCE}/docs/man/clusport-type.1.md").split("\n## DEFINITION FILES")[1].split("\n## ")[0]
+        described = re.findall(r"[a-z_-]+", page)
         self.assertEqual(known - set(described), set())
 
     def test_help_fits_a_terminal(self):

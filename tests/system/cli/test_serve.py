@@ -181,7 +181,7 @@ class Serve(CommandTest):
         self.dummy("named")
         _, text = Gateway(self).get("/metrics")
         known = set(re.findall(r"^# TYPE (\w+)", text, re.M))
-        for file in ("packaging/monitoring/clusport.rules.yml", "packaging/monitoring/clusport-dashboard.json", "docs/man/clusport-serve.1"):
+        for file in ("packaging/monitoring/clusport.rules.yml", "packaging/monitoring/clusport-dashboard.json", "docs/man/clusport-serve.1.md"):
             with open(os.path.join(SOURCE, file)) as content:
                 named = set(re.findall(r"\bclusport_\w+", content.read()))
             self.assertTrue(named)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The program in docs/man/clusapi.7 compiles as it is printed and does what the page says,
+"""The program in docs/man/clusapi.7.md compiles as it is printed and does what the page says,
 and so do loop.c, physical_disk.c, owner.c and resume.c in examples/."""
 
 import contextlib
@@ -35,10 +35,9 @@ int fsync(int fd)
 
 
 def example():
-    """Returns the page's text between its marks, without roff's own lines and escapes."""
-    body = read(f"{SOURCE}/docs/man/clusapi.7").split('.\\" example-begin\n')[1].split('.\\" example-end\n')[0]
-    text = "".join(line for line in body.splitlines(True) if not line.startswith("."))
-    return re.sub(r"\\(e|-|&)", lambda m: {"e": "\\", "-": "-", "&": ""}[m[1]], text)
+    """Returns the page's program."""
+    program, = (code for code in re.findall(r"(?ms)^```c\n(.*?)^```", read(f"{SOURCE}/docs/man/clusapi.7.md")) if "main(" in code)
+    return program
 
 
 def accept_ctrl_c():
