@@ -106,6 +106,36 @@ void object_table_put_property(struct buffer *out, const struct property *p)
     }
 }
 
+static void put_text_fact(struct buffer *out, const char *name, const char *text)
+{
+    if (*text)
+        object_table_put_property(
+            out,
+            &(struct property){.name = (char *)name, .format = PROPERTY_SZ, .data = (char *)text});
+}
+
+static void put_number_fact(struct buffer *out, const char *name, unsigned number)
+{
+    object_table_put_property(
+        out, &(struct property){.name = (char *)name, .format = PROPERTY_DWORD, .number = number});
+}
+
+void object_table_put_failure(struct buffer *out, const struct failure *f, const char *node)
+{
+    const char *outcome = failure_outcome_name(f->outcome);
+    if (f->outcome == FAILURE_ABSENT)
+        return;
+    put_text_fact(out, "operation", failure_operation_name(f->operation));
+    put_text_fact(out, "outcome", *outcome ? outcome : failure_outcome_name(FAILURE_FAILED));
+    put_text_fact(out, "node", node);
+    if (f->has_result)
+        put_number_fact(out, "result", f->result);
+    if (f->has_exit_code)
+        put_number_fact(out, "exit_code", f->exit_code);
+    if (f->signal != 0)
+        put_number_fact(out, "signal", f->signal);
+}
+
 /* Appends a value of the registry as a property without a name. */
 static void put_entry_value(struct buffer *out, const struct key_entry *e)
 {
@@ -194,7 +224,8 @@ int object_table_index(const struct object_query *q, size_t count, char *texts, 
     for (size_t i = 0; i < count; i++)
         for (size_t k = 0; k < q->part_count; k++) {
             *ret++ = at;
-            if (q->parts[k] >= PART_COMMON && q->parts[k] <= PART_VALUE)
+            if ((q->parts[k] >= PART_COMMON && q->parts[k] <= PART_VALUE) ||
+                q->parts[k] >= PART_FAILURE)
                 at = skip_listed_properties(at, end);
             else if (q->parts[k] >= PART_FIRST_LIST)
                 at = skip_listed_names(at, end);

@@ -25,6 +25,9 @@ enum object_part {
     PART_GROUP_ID, /* of a resource; only the library asks for it */
     PART_TO_ONLINE,
     PART_TO_OFFLINE,
+    PART_PARENT_ID,
+    PART_NODE_ID,
+    PART_ROLE,
     PART_STRING_END,
     PART_FIRST_LIST = 32,
     PART_RESOURCES = PART_FIRST_LIST,
@@ -37,8 +40,18 @@ enum object_part {
     PART_VALUE,
     PART_PREFERRED_OWNERS,
     PART_EXCLUDED_NODES,
+    PART_FAILURE,
+    /* These have the properties of a snapshot, without secrets. Only the library asks for them. */
+    PART_ANNOUNCED_COMMON,
+    PART_ANNOUNCED_PRIVATE,
     PART_LIST_END,
 };
+
+/* Returns whether only states have this part. A service of 1.9.0 refuses those. */
+static inline bool object_part_is_for_states(unsigned part)
+{
+    return (part >= PART_PARENT_ID && part < PART_STRING_END) || part >= PART_FAILURE;
+}
 
 struct object_query {
     uint32_t types;       /* 1 << object_type for each type */
@@ -68,6 +81,8 @@ static inline void object_table_put_text(struct buffer *out, const char *text)
 }
 void object_table_put_number(struct buffer *out, uint64_t number);
 void object_table_put_property(struct buffer *out, const struct property *p);
+/* Appends the items of PART_FAILURE. `node` is the name of the node where it happened, or "". */
+void object_table_put_failure(struct buffer *out, const struct failure *f, const char *node);
 
 /* A subkey or a value of a key in the registry. */
 struct key_entry {

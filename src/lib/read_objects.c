@@ -10,16 +10,9 @@
 
 #define MAX_READS 5 /* attempts to get all pages of an answer at one revision */
 
-static_assert(ClusportPartToOffline + 1 == PART_STRING_END &&
-                  ClusportPartExcludedNodes + 1 == PART_LIST_END,
+static_assert(ClusportPartRole + 1 == PART_STRING_END &&
+                  ClusportPartFailure + 1 == PART_ANNOUNCED_COMMON,
               "the parts have the numbers of the API");
-
-struct objects_answer {
-    uint64_t revision;
-    char stale[sizeof((CLUSPORT_OBJECTS){}.szStale)];
-    uint32_t counts[OBJECT_QUORUM + 1]; /* by type */
-    struct buffer texts;                /* begins with room for a CLUSPORT_OBJECTS */
-};
 
 /* Each part has at least one byte, so the counts cannot claim more memory than the page justifies.
  * The room for the pointers is taken at once, so that the texts are copied only here. Unless
@@ -88,6 +81,9 @@ static uint32_t read_pages_of_objects(struct api_object *cluster,
             error = add_page_of_objects(&a.table, asked.skipped == 0 ? arena.reply : NULL,
                                         asked.parts.size, ret, &count);
         ret->revision = (uint64_t)a.revision;
+        if (error == 0)
+            snprintf(ret->history, sizeof(ret->history), "%s",
+                     session_history_of(cluster->session, generation));
         if (error == 0 && a.stale && *a.stale)
             snprintf(ret->stale, sizeof(ret->stale), "%s", a.stale);
         if (error != 0 || !a.has_more)
@@ -123,10 +119,9 @@ static uint32_t read_queried_objects(struct api_object *cluster, const struct ob
     return error;
 }
 
-/* The buffer becomes the caller's memory. It has a place for the struct, the strings, and then the
- * pointers. */
-static uint32_t hand_over_objects(const struct object_query *q, struct objects_answer *answer,
-                                  CLUSPORT_OBJECTS **ret)
+/* The memory has a place for the struct, the strings, and then the pointers. */
+uint32_t hand_over_objects(const struct object_query *q, struct objects_answer *answer,
+                           CLUSPORT_OBJECTS **ret)
 {
     CLUSPORT_OBJECTS head = {.cbSize = sizeof(head),
                              .fQuorate = strcmp(answer->stale, "no-quorum") != 0,
@@ -134,6 +129,7 @@ static uint32_t hand_over_objects(const struct object_query *q, struct objects_a
                              .cbTexts = answer->texts.size - sizeof(head)};
     struct buffer *b = &answer->texts;
     memcpy(head.szStale, answer->stale, sizeof(head.szStale));
+    memcpy(head.szHistory, answer->history, sizeof(head.szHistory));
     for (size_t type = 0; type < ARRAY_SIZE(answer->counts); type++)
         head.cObjects += head.cOfType[type] = answer->counts[type];
     if (buffer_align(b, sizeof(char *)) < 0 ||
@@ -150,8 +146,8 @@ static uint32_t hand_over_objects(const struct object_query *q, struct objects_a
     return ERR_SUCCESS;
 }
 
-static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_QUERIED_PARTS],
-                              struct object_query *ret)
+bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_QUERIED_PARTS],
+                       struct object_query *ret)
 {
     if (!given || given->cbSize < sizeof(*given) || !given->pdwParts ||
         given->cParts > MAX_QUERIED_PARTS)
@@ -204,6 +200,7 @@ static uint32_t read_and_select_objects(struct api_object *cluster, const struct
         return error;
     ret->revision = all->ullRevision;
     memcpy(ret->stale, all->szStale, sizeof(ret->stale));
+    memcpy(ret->history, all->szHistory, sizeof(ret->history));
     buffer_append_zero(&ret->texts, sizeof(*all));
     size_t at = 0;
     for (size_t i = 0; i < OBJECT_TABLE_TYPES; i++) {
@@ -251,6 +248,9 @@ DWORD WINAPI ClusportReadObjects(HCLUSTER hCluster, const CLUSPORT_QUERY *pQuery
         return ERR_INVALID_HANDLE;
     if (!ppObjects || !take_object_query(pQuery, parts, &q))
         return ERR_INVALID_PARAMETER;
+    for (size_t k = 0; k < q.part_count; k++)
+        if (object_part_is_for_states(parts[k]))
+            return ERR_INVALID_PARAMETER;
     const uint32_t error = selection_from_program(pQuery->pSelection, &selection);
     return error != 0 ? error : read_objects(cluster, &q, selection, ppObjects);
 }

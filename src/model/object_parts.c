@@ -2,8 +2,10 @@
 #include "model/object_parts.h"
 
 #include "model/disk.h"
+#include "model/internal.h"
 #include "model/progress.h"
 #include "model/schema.h"
+#include "model/snapshot.h"
 
 struct part_writer {
     const struct model *m;
@@ -32,6 +34,13 @@ static const char *group_part(const struct part_writer *w)
     return w->resource    ? w->resource->group->o.name
            : w->interface ? w->interface->network->o.name
                           : "";
+}
+
+static const char *id_part(const struct part_writer *w, enum object_part part)
+{
+    struct change c = {};
+    change_describe(w->m, w->o, &c);
+    return text_or_empty(part == PART_PARENT_ID ? c.parent_id : c.node_id);
 }
 
 static const char *persistent_state_part(const struct part_writer *w)
@@ -88,19 +97,41 @@ static void put_excluded_nodes_part(const struct part_writer *w)
     }
 }
 
-static int put_shown_property(const struct property *p, void *context)
+static int put_announced_property(const struct property *p, void *context)
 {
     const struct part_writer *w = context;
-    if (w->shows_secrets) {
-        object_table_put_property(w->out, p);
-        return 0;
-    }
     _cleanup_(property_table_fini) struct property_table copy = {0};
     w->out->failed |= property_set(&copy, p) < 0;
     model_blank_secrets(w->o, &copy);
     if (copy.count > 0)
         object_table_put_property(w->out, copy.items);
     return 0;
+}
+
+static int put_shown_property(const struct property *p, void *context)
+{
+    const struct part_writer *w = context;
+    if (!w->shows_secrets)
+        return put_announced_property(p, context);
+    object_table_put_property(w->out, p);
+    return 0;
+}
+
+static void put_announced_common_part(const struct part_writer *w)
+{
+    _cleanup_(property_table_fini) struct property_table t = {};
+    w->out->failed |= snapshot_read_properties(w->m, w->o, PROPERTIES_COMMON, &t) < 0;
+    for (size_t i = 0; i < t.count; i++)
+        object_table_put_property(w->out, &t.items[i]);
+}
+
+static void put_failure_part(const struct part_writer *w)
+{
+    const struct resource *r = w->resource;
+    if (object_shown_state(w->o) != RESOURCE_FAILED)
+        return;
+    const struct node *n = r->failure_node_id ? model_node(w->m, r->failure_node_id) : NULL;
+    object_table_put_failure(w->out, &r->failure_facts, n ? n->o.name : "");
 }
 
 static void put_scope_part(struct part_writer *w, enum property_scope scope)
@@ -173,6 +204,12 @@ static void put_listed_part(struct part_writer *w, enum object_part part)
         put_preferred_owners_part(w);
     else if (part == PART_EXCLUDED_NODES && w->resource)
         put_excluded_nodes_part(w);
+    else if (part == PART_FAILURE && w->resource)
+        put_failure_part(w);
+    else if (part == PART_ANNOUNCED_COMMON)
+        put_announced_common_part(w);
+    else if (part == PART_ANNOUNCED_PRIVATE)
+        property_visit_private(w->o, put_announced_property, w);
     if (part == PART_READ_ONLY && w->resource)
         put_last_output(w);
     object_table_put_text(w->out, "");
@@ -196,6 +233,11 @@ static const char *stored_part(const struct part_writer *w, enum object_part par
         return group_part(w);
     case PART_GROUP_ID:
         return r ? r->group->o.id : "";
+    case PART_PARENT_ID:
+    case PART_NODE_ID:
+        return id_part(w, part);
+    case PART_ROLE:
+        return r && (r->is_promotable || r->is_promoted) ? role_name(r->is_promoted) : "";
     case PART_TYPE:
         return r ? resource_shown_type(w->m, r)->o.name : "";
     case PART_REAL_TYPE:

@@ -35,6 +35,9 @@ void snapshot_append_table(struct snapshot *s, const struct object *o, struct ch
 /* snapshot_values.c: appends the records of these kinds that are not the object's own. */
 void snapshot_append_values(struct snapshot *s, const struct object *o,
                             const struct kind_set *kinds);
+/* snapshot_values.c: reads the properties that a snapshot has. Returns 0 or -ENOMEM. */
+int snapshot_read_properties(const struct model *m, const struct object *o,
+                             enum property_scope scope, struct property_table *ret);
 /* forecast.c: appends a group.at-risk for each group that is at risk. */
 void snapshot_append_risks(struct snapshot *s);
 

@@ -52,18 +52,24 @@ static int add_announced_read_only(const struct model *m, const struct object *o
     return r;
 }
 
+int snapshot_read_properties(const struct model *m, const struct object *o,
+                             enum property_scope scope, struct property_table *ret)
+{
+    const int r = model_properties(m, o, scope, ret);
+    model_blank_secrets(o, ret);
+    if (r < 0 || scope != PROPERTIES_COMMON)
+        return r;
+    property_remove(ret, PERSISTENT_STATE);
+    if (!property_find(&o->common, "DefaultOwner")) /* it follows the owner until it is set */
+        property_remove(ret, "DefaultOwner");
+    return add_announced_read_only(m, o, ret);
+}
+
 static void append_present_properties(struct snapshot *s, const struct object *o,
                                       enum property_scope scope)
 {
     _cleanup_(property_table_fini) struct property_table values = {0};
-    snapshot_check(s, model_properties(s->m, o, scope, &values));
-    model_blank_secrets(o, &values);
-    if (scope == PROPERTIES_COMMON) {
-        property_remove(&values, PERSISTENT_STATE);
-        if (!property_find(&o->common, "DefaultOwner")) /* it follows the owner until it is set */
-            property_remove(&values, "DefaultOwner");
-        snapshot_check(s, add_announced_read_only(s->m, o, &values));
-    }
+    snapshot_check(s, snapshot_read_properties(s->m, o, scope, &values));
     snapshot_append_table(s, o, (struct change){.kind = change_property_kind(o->type, scope)},
                           &values);
 }

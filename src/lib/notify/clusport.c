@@ -262,24 +262,20 @@ static uint32_t read_options(const CLUSPORT_OPTIONS *given, const struct api_obj
     return o.fSnapshot ? read_snapshot(o.fSnapshot, s, new) : 0;
 }
 
-DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters, DWORD dwCount,
-                                const CLUSPORT_OPTIONS *pOptions, HCHANGE *phPort)
+uint32_t notify_port_create_with_filters(struct api_object *cluster, const CLUSPORT_FILTER *filters,
+                                         DWORD count, const CLUSPORT_OPTIONS *options,
+                                         bool is_alarm, HCHANGE *ret)
 {
-    API_CALL;
-    _cleanup_(object_unrefp) struct api_object *cluster =
-        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
     _cleanup_(new_port_fini) struct new_port new = {0};
     HCHANGE h = NULL;
 
-    if (!cluster)
-        return ERR_INVALID_HANDLE;
-    if (!phPort || (dwCount > 0 && !pFilters))
-        return ERR_INVALID_PARAMETER;
-    uint32_t error = add_filters(&new, pFilters, dwCount, cluster);
+    uint32_t error = add_filters(&new, filters, count, cluster);
     if (error != 0)
         return error;
-    if (pOptions)
-        error = read_options(pOptions, cluster, &new);
+    for (size_t i = 0; is_alarm && i < new.count; i++)
+        new.registrations[i].initial_kinds = (struct kind_set){};
+    if (options)
+        error = read_options(options, cluster, &new);
     if (error != 0)
         return error;
     for (size_t i = 0; i < new.count; i++)
@@ -289,9 +285,10 @@ DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilte
     if (error != 0)
         return error;
     _cleanup_(notify_port_unrefp) struct notify_port *p = notify_port_acquire(h, NOTIFY_CLUSPORT);
-    error =
-        p ? notify_port_register(p, cluster, new.registrations, new.count, &new.snapshot.records)
-          : ERR_INVALID_HANDLE;
+    if (!p)
+        return ERR_INVALID_HANDLE;
+    p->is_alarm = is_alarm;
+    error = notify_port_register(p, cluster, new.registrations, new.count, &new.snapshot.records);
     if (error == 0 && new.awaited)
         error = notify_port_await_history(p, new.awaited);
     if (error == 0 && new.awaits_snapshot)
@@ -316,14 +313,28 @@ DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilte
         notify_port_close(h);
         return error;
     }
-    *phPort = h;
+    *ret = h;
     return ERR_SUCCESS;
+}
+
+DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters, DWORD dwCount,
+                                const CLUSPORT_OPTIONS *pOptions, HCHANGE *phPort)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!phPort || (dwCount > 0 && !pFilters))
+        return ERR_INVALID_PARAMETER;
+    return notify_port_create_with_filters(cluster, pFilters, dwCount, pOptions, false, phPort);
 }
 
 DWORD WINAPI ClusportGetFd(HCHANGE hPort, int *pfd)
 {
     API_CALL;
-    _cleanup_(notify_port_unrefp) struct notify_port *p = notify_port_acquire(hPort, NOTIFY_ANY);
+    _cleanup_(notify_port_unrefp) struct notify_port *p =
+        notify_port_acquire(hPort, NOTIFY_ANY | NOTIFY_STATES);
     if (!p)
         return ERR_INVALID_HANDLE;
     if (!pfd)

@@ -17,14 +17,15 @@
  *
  * A service that was silent may lag behind its cluster, and a new connection cannot know that it
  * was. So the first lease begins with a sync. Further ports need none: it waits for the disk, and
- * the other leases would run out meanwhile. An answer that names an obstacle ends all leases. */
+ * the other leases would run out meanwhile. An answer that names an obstacle ends all leases.
+ * But "checking" is none for the alarm of a state port, whose reads say that for its own objects. */
 
 #define RENEW_MS 1000
 #define LEASE_MS 3000
 
 /* The leases of the ports of one connection. */
 struct lease_survey {
-    bool is_any_held, is_any_due;
+    bool is_any_held, is_any_due, has_alarm;
 };
 
 static int64_t lease_age_ms(const struct notify_port *p)
@@ -91,6 +92,7 @@ static bool survey_leases(const struct session *s, uint64_t generation, struct l
             has_any = true;
             if (p->generation == generation) {
                 ret->is_any_held |= has_lease(p);
+                ret->has_alarm |= p->is_alarm;
                 ret->is_any_due |= !has_lease(p) || lease_age_ms(p) >= RENEW_MS;
             }
         }
@@ -159,13 +161,18 @@ bool notify_leases_renew(struct session *s)
         return true;
     if (!leases.is_any_due || notify_read_feed_state(s, generation, &answer.feed) != 0)
         return false;
+    const bool is_checking = strcmp(answer.feed.obstacle, "checking") == 0;
     const bool may_begin =
-        !answer.feed.lacks_states && !*answer.feed.obstacle &&
+        !answer.feed.lacks_states &&
+        (!*answer.feed.obstacle || (is_checking && leases.has_alarm)) &&
         (leases.is_any_held || notify_read_cluster_head(s, generation, &answer.feed.head));
+    struct notify_lease for_alarms = answer;
+    if (is_checking)
+        for_alarms.feed.obstacle[0] = '\0';
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (notify_port_wants_lease_locked(p, s) && p->generation == generation)
-            renew_lease_locked(p, &answer, may_begin);
+            renew_lease_locked(p, p->is_alarm ? &for_alarms : &answer, may_begin);
         pthread_mutex_unlock(&p->lock);
     }
     return false;

@@ -130,7 +130,8 @@ BOOL WINAPI CloseClusterNotifyPort(HCHANGE hChange)
 DWORD WINAPI GetNotifyEventHandle(HCHANGE hChange, LPHANDLE lphTargetEvent)
 {
     API_CALL;
-    _cleanup_(notify_port_unrefp) struct notify_port *p = notify_port_acquire(hChange, NOTIFY_ANY);
+    _cleanup_(notify_port_unrefp) struct notify_port *p =
+        notify_port_acquire(hChange, NOTIFY_ANY | NOTIFY_STATES);
     if (!p)
         return ERR_INVALID_HANDLE;
     if (!lphTargetEvent)

@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <stdint.h>
 
-#include "clusapi.h"
+#include "clusport.h"
 #include "lib/object.h"
 #include "lib/session/session.h"
 #include "port/port.h"
@@ -55,6 +55,8 @@ struct notify_port {
     struct port_source *source;   /* the reader, or the format in front of it */
     struct notify_format *format; /* set before the program gets the handle, or NULL */
     struct notify_turn *turn;     /* likewise, for a port of a named reader */
+    struct notify_states *states; /* likewise, for a state port, which is never bound */
+    bool is_alarm;                /* it wakes a state port: see notify/alarm.h */
     uint64_t generation;          /* generation of the connection of reader.feed */
     const char *history;          /* history of the same connection; owned by the session */
     uint64_t first_own_revision;  /* earlier changes may come from the feed of an older one */
@@ -74,7 +76,8 @@ struct notify_port {
 #define NOTIFY_V1 (1u << PORT_V1)
 #define NOTIFY_V2 (1u << PORT_V2)
 #define NOTIFY_CLUSPORT (1u << PORT_CLUSPORT)
-#define NOTIFY_ANY (NOTIFY_V1 | NOTIFY_V2 | NOTIFY_CLUSPORT)
+#define NOTIFY_ANY (NOTIFY_V1 | NOTIFY_V2 | NOTIFY_CLUSPORT) /* any port that delivers events */
+#define NOTIFY_STATES 1u
 
 /* Creates a port that is not bound to a cluster yet. Returns 0 or a Win32 code. */
 uint32_t notify_port_create(enum port_version version, HCHANGE *ret);
@@ -83,6 +86,10 @@ uint32_t notify_port_create(enum port_version version, HCHANGE *ret);
 struct notify_port *notify_port_acquire(HCHANGE h, unsigned versions);
 void notify_port_unref(struct notify_port *p); /* p may be NULL; the caller holds no lock */
 void notify_port_close(HCHANGE h);
+/* notify/clusport.c: works as ClusportCreatePort(). An alarm's snapshots are empty. */
+uint32_t notify_port_create_with_filters(struct api_object *cluster, const CLUSPORT_FILTER *filters,
+                                         DWORD count, const CLUSPORT_OPTIONS *options,
+                                         bool is_alarm, HCHANGE *ret);
 
 /* Adds all registrations or none of them, through the handle o. It sets their owner, parent and
  * owner_name. A `from` of 0 becomes the next revision. `snapshot` is for port_set_snapshot(), or
