@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "pacemaker-adapter/cib/footprint.h"
+#include "pacemaker-adapter/cib/version.h"
 
 const char *plan_text(struct plan *p, const char *field)
 {
@@ -241,6 +242,13 @@ bool plan_may_complete_write(struct plan *p)
         cib_edit_refuse(&p->edit, ERR_RPC_S_CALL_FAILED,
                         "another program has changed the same settings during the request");
     return plan_has_quorum(p) && !p->edit.code;
+}
+
+/* Pacemaker keeps both numbers in an int. */
+int64_t plan_configuration_token(const struct cluster_snapshot *snapshot)
+{
+    const struct cib_version v = cib_version_of(snapshot->tree);
+    return ((v.admin_epoch & INT32_MAX) << 31 | (v.epoch & INT32_MAX)) + 1;
 }
 
 void plan_fini(struct plan *p)

@@ -55,6 +55,9 @@ bool plan_has_quorum(struct plan *p);
  * program has changed the elements to remove. Otherwise it sets the error. */
 bool plan_may_complete_write(struct plan *p);
 
+/* Returns a positive number for the version of the configuration, which is equal on all nodes. */
+int64_t plan_configuration_token(const struct cluster_snapshot *snapshot);
+
 /* ---- what the commands share ---- */
 
 const char *plan_text(struct plan *p, const char *field);                    /* "" when absent */
