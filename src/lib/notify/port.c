@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify/format.h"
+#include "lib/notify/states.h"
 #include "lib/notify/turn.h"
 #include "windows/last_error.h"
 
@@ -60,6 +61,7 @@ static void notify_port_free(struct notify_port *p)
 {
     notify_format_destroy(p->format);
     notify_turn_destroy(p->turn);
+    notify_states_destroy(p->states);
     feed_waiters_fini(&p->waiters);
     pthread_mutex_destroy(&p->lock);
     free(p);
@@ -113,7 +115,7 @@ struct notify_port *notify_port_acquire(HCHANGE h, unsigned versions)
     if (!o)
         return NULL;
     struct notify_port *p = container_of(o, struct notify_port, handle);
-    if (versions & 1u << p->version)
+    if (versions & (p->states ? NOTIFY_STATES : 1u << p->version))
         return p;
     handle_unref(o);
     return NULL;
@@ -138,7 +140,8 @@ struct notify_port *notify_port_after(struct notify_port *previous)
 
 void notify_port_close(HCHANGE h)
 {
-    _cleanup_(notify_port_unrefp) struct notify_port *p = notify_port_acquire(h, NOTIFY_ANY);
+    _cleanup_(notify_port_unrefp) struct notify_port *p =
+        notify_port_acquire(h, NOTIFY_ANY | NOTIFY_STATES);
     if (!p)
         return;
 
@@ -166,6 +169,7 @@ void notify_port_close(HCHANGE h)
 
     notify_event_close(event);
     notify_turn_close(p);
+    notify_states_close(p);
     notify_session_unref(session);
     handle_unref(o);
 }
@@ -487,8 +491,10 @@ bool notify_port_ready_locked(struct notify_port *p)
     struct port_notification n;
     uint32_t error;
 
+    if (p->state == NOTIFY_UNBOUND)
+        return p->states && notify_states_ready_locked(p);
     if (p->state != NOTIFY_BOUND)
-        return p->state != NOTIFY_UNBOUND;
+        return true;
     enum port_result result = notify_port_peek_locked(p, &n, &error);
     if (result == PORT_EMPTY) /* no call tells the service of the changes that it has skipped */
         port_table_update(p->slot, p->port, p->inside);
