@@ -13,7 +13,9 @@ static void check_objects(const struct map *all)
 {
     for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
         const struct wanted_object *o = e->value;
-        CHECK(o->is_created || (o->value_count == 0 && o->link_count == 0 && !o->owners));
+        CHECK(o->is_created || (o->link_count == 0 && !o->owners));
+        for (size_t i = 0; i < o->value_count; i++)
+            CHECK(o->is_created || o->values[i].yields);
         if (!o->is_created)
             continue;
         CHECK(!o->is_deleted && text_is_utf8(o->name, strlen(o->name)));

@@ -5,15 +5,14 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/file_text.h"
 #include "base/text.h"
 #include "cli/objects/cluster_identity.h"
 #include "cli/text/text.h"
 
 #define BLANKS " \t"
-#define EXPORT_HEAD "# Written by clusport export"
 #define LINE_FEED_DEFINITION "nl=$(printf '\\n.'); nl=${nl%.}"
-#define STOPPED_LINE "# clusport resource offline "
 #define IDENTITY_LINE END_LINE " of cluster '"
 
 constexpr size_t MAX_WORDS = 10000; /* an object has fewer properties */
@@ -25,12 +24,18 @@ struct script_lexer {
     struct place place; /* of `at` */
     bool knows_line_feed;
     struct buffer words; /* those of one command, each with its NUL */
-    size_t word_count;
+    struct script_word *starts;
+    size_t word_count, word_capacity;
 };
+
+static bool script_begins_with(const char *at, const char *text)
+{
+    return strncmp(at, text, strlen(text)) == 0;
+}
 
 static bool take_script_text(struct script_lexer *l, const char *text)
 {
-    if (strncmp(l->at, text, strlen(text)) != 0)
+    if (!script_begins_with(l->at, text))
         return false;
     for (; *text; text++, l->at++)
         l->place.line += *text == '\n';
@@ -76,7 +81,7 @@ static bool take_printed_bytes(struct script_lexer *l)
 
 static bool take_line_feed_variable(struct script_lexer *l)
 {
-    if (!l->knows_line_feed || strncmp(l->at, "$nl\"", 4) != 0)
+    if (!l->knows_line_feed || !script_begins_with(l->at, "$nl\""))
         return false;
     buffer_append(&l->words, "\n", 1);
     return take_script_text(l, "$nl");
@@ -113,6 +118,8 @@ static bool is_special_for_shell(const char *at, const char *word)
 
 static int take_script_word(struct script_lexer *l)
 {
+    or_exit(ARRAY_RESERVE(l->starts, l->word_capacity, l->word_count + 1) ? l : NULL);
+    l->starts[l->word_count] = (struct script_word){l->words.size, l->place.line};
     for (const char *word = l->at; *l->at && !strchr(BLANKS "\n", *l->at);) {
         if (*l->at == '\'' || *l->at == '"') {
             const int exit_code = take_quoted_text(l);
@@ -131,6 +138,19 @@ static int take_script_word(struct script_lexer *l)
                : 0;
 }
 
+struct place script_place_of(const struct script_command *c, const char *word)
+{
+    size_t first = 0;
+    for (size_t end = (size_t)c->argc; end - first > 1;) {
+        const size_t middle = first + (end - first) / 2;
+        if (c->text + c->words[middle].offset <= word)
+            first = middle;
+        else
+            end = middle;
+    }
+    return (struct place){c->place.file, c->words[first].line};
+}
+
 /* ---- lines ---- */
 
 /* Returns the length of the line without the blanks at its end. */
@@ -146,87 +166,147 @@ static bool is_identity_line(const char *line)
 {
     const size_t length = measure_script_line(line);
     return length > strlen(IDENTITY_LINE) && line[length - 1] == '\'' &&
-           strncmp(line, IDENTITY_LINE, strlen(IDENTITY_LINE)) == 0;
+           script_begins_with(line, IDENTITY_LINE);
 }
 
-/* Returns whether the line is "# clusport resource offline [--] 'NAME' #", as an export has it. */
-static bool is_line_of_stopped_resource(const char *line)
+/* Returns whether the line is "# clusport resource offline|unset [--] 'NAME' ... #". */
+static bool is_remark_line(const char *line)
 {
-    if (strncmp(line, STOPPED_LINE, strlen(STOPPED_LINE)) != 0)
-        return false;
-    const char *name = line + strlen(STOPPED_LINE), *end = line + measure_script_line(line);
-    name += strncmp(name, "-- ", 3) == 0 ? 3 : 0;
-    return *name == '\'' && end - name > 4 && strncmp(end - 3, "' #", 3) == 0;
+    static const char *const starts[] = {"# clusport resource offline ",
+                                         "# clusport resource unset "};
+    for (size_t i = 0; i < ARRAY_SIZE(starts); i++) {
+        if (!script_begins_with(line, starts[i]))
+            continue;
+        const char *name = line + strlen(starts[i]), *end = line + measure_script_line(line);
+        name += script_begins_with(name, "-- ") ? strlen("-- ") : 0;
+        return *name == '\'' && end - name > 4 && script_begins_with(end - 3, "' #");
+    }
+    return false;
 }
 
-static int take_stopped_resource(struct script_lexer *l)
+/* Returns whether the command only sets options of a shell that change no command's meaning. */
+static bool is_harmless_set(char **argv)
+{
+    static const char *const names[] = {"errexit", "nounset", "xtrace", "pipefail"};
+    if (strcmp(*argv, "set") != 0 || !argv[1])
+        return false;
+    while (*++argv) {
+        if (**argv != '-' || !(*argv)[1])
+            return false;
+        const char *rest = *argv + 1 + strspn(*argv + 1, "eux");
+        const char *name = strcmp(rest, "o") == 0 && argv[1] ? *++argv : "";
+        bool is_known = !*rest;
+        for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+            is_known |= strcmp(name, names[i]) == 0;
+        if (!is_known)
+            return false;
+    }
+    return true;
+}
+
+/* Takes a \ that continues a command. When somebody has removed the last property of a command, the
+ * \ before it would join the next command. Returns 0 or an exit code. */
+static int take_continuation(struct script_lexer *l)
 {
     const struct place place = l->place;
-    l->at = strchr(l->at, '\'');
-    const int exit_code = take_script_word(l);
-    if (exit_code == 0)
-        l->reader->on_stopped_resource(l->reader->context, place, (char *)l->words.data);
-    l->at += strcspn(l->at, "\n");
+    const bool ends_line = take_script_text(l, "\\\n");
+    const char *next = l->at + strspn(l->at, BLANKS);
+    if (ends_line && (l->word_count == 0 || (!script_begins_with(next, "clusport group ") &&
+                                             !script_begins_with(next, "clusport resource "))))
+        return 0;
+    complain_about(place);
+    return cli_usage(l->cli, ends_line ? "remove the \\ at the end of this line, which joins the "
+                                         "next command to it"
+                                       : "remove the blanks after the \\ at the end of this line");
+}
+
+/* Takes the words of a command, up to the end of its last line, or to a comment. */
+static int take_script_words(struct script_lexer *l)
+{
+    int exit_code = 0;
+    buffer_clear(&l->words);
+    l->word_count = 0;
+    while (exit_code == 0 && *l->at && *l->at != '\n' && *l->at != '#') {
+        if (strchr(BLANKS, *l->at))
+            l->at++;
+        else if (*l->at == '\\' && l->at[1 + strspn(l->at + 1, BLANKS)] == '\n')
+            exit_code = take_continuation(l);
+        else
+            exit_code = take_script_word(l);
+    }
     return exit_code;
 }
 
-/* Files that `cat` has joined have several end lines, and each of them counts. */
-static void skip_script_comment(struct script_lexer *l)
+static int take_script_command(struct script_lexer *l,
+                               int (*pass)(void *context, const struct script_command *c))
 {
-    if (l->word_count == 0 && is_identity_line(l->at)) {
-        _cleanup_free_ char *line = or_exit(strndup(l->at, measure_script_line(l->at)));
-        l->reader->on_identity(l->reader->context, l->place, line + strlen(END_LINE " of "));
-    }
-    l->at += strcspn(l->at, "\n");
-}
-
-/* These options of a shell do not change what the commands mean. */
-static bool is_harmless_set(int argc, char **argv)
-{
-    return argc == 2 && strcmp(argv[0], "set") == 0 && argv[1][0] == '-' && argv[1][1] &&
-           !argv[1][1 + strspn(argv[1] + 1, "eux")];
-}
-
-static int pass_script_command(struct script_lexer *l, struct place place)
-{
-    if (!text_is_utf8((char *)l->words.data, l->words.size))
-        return cli_usage(l->cli, "the line is not UTF-8");
+    const struct place place = l->place;
+    complain_about(place);
+    const int exit_code = take_script_words(l);
+    if (exit_code != 0 || l->word_count == 0)
+        return exit_code;
+    const char *text = (char *)l->words.data;
     _cleanup_free_ char **argv = or_exit(calloc(l->word_count + 1, sizeof(*argv)));
-    char *word = (char *)l->words.data;
-    for (size_t i = 0; i < l->word_count; i++, word += strlen(word) + 1)
-        argv[i] = word;
-    const int argc = (int)l->word_count;
-    return is_harmless_set(argc, argv)
-               ? 0
-               : l->reader->on_command(l->reader->context, place, argc, argv);
+    for (size_t i = 0; i < l->word_count; i++) {
+        argv[i] = (char *)text + l->starts[i].offset;
+        if (!text_is_utf8(argv[i], strlen(argv[i]))) {
+            complain_about((struct place){place.file, l->starts[i].line});
+            return cli_usage(l->cli, "the line is not UTF-8");
+        }
+    }
+    const struct script_command c = {place, (int)l->word_count, argv, text, l->starts};
+    return is_harmless_set(argv) ? 0 : pass(l->reader->context, &c);
+}
+
+/* Takes a comment that has a line to itself. The words of a remark come from a copy of that line,
+ * because no quote continues a comment. Files that `cat` has joined have several end lines. */
+static int take_comment_line(struct script_lexer *l)
+{
+    const char *start = l->at;
+    const bool is_remark = is_remark_line(start);
+    if (!is_remark && !is_identity_line(start))
+        return 0;
+    _cleanup_free_ char *line = or_exit(strndup(start, measure_script_line(start)));
+    if (!is_remark) {
+        l->reader->on_identity(l->reader->context, l->place, line + strlen(END_LINE " of "));
+        return 0;
+    }
+    l->at = line + strlen("#");
+    const int exit_code = take_script_command(l, l->reader->on_remark);
+    l->at = start;
+    return exit_code;
+}
+
+static bool take_line_feed_definition(struct script_lexer *l)
+{
+    if (!script_begins_with(l->at, LINE_FEED_DEFINITION "\n") &&
+        !script_begins_with(l->at, LINE_FEED_DEFINITION " #"))
+        return false;
+    l->at += strlen(LINE_FEED_DEFINITION);
+    l->knows_line_feed = true;
+    return true;
+}
+
+/* Returns whether only blanks precede `at` in its line. PRE: something precedes those. */
+static bool begins_script_line(const char *at)
+{
+    while (strchr(BLANKS, at[-1]))
+        at--;
+    return at[-1] == '\n';
 }
 
 static int take_script_line(struct script_lexer *l)
 {
-    const struct place place = l->place;
-    complain_about(place);
-    buffer_clear(&l->words);
-    l->word_count = 0;
-    l->at += strspn(l->at, BLANKS);
-    if (is_line_of_stopped_resource(l->at))
-        return take_stopped_resource(l);
-    if (strncmp(l->at, LINE_FEED_DEFINITION, strlen(LINE_FEED_DEFINITION)) == 0) {
-        const char *rest = l->at + strlen(LINE_FEED_DEFINITION);
-        if (*rest == '\n' || strncmp(rest, " #", 2) == 0) {
-            l->knows_line_feed = true;
-            l->at = rest;
-        }
-    }
     int exit_code = 0;
-    while (exit_code == 0 && *l->at && !take_script_text(l, "\n")) {
-        if (strchr(BLANKS, *l->at))
-            l->at++;
-        else if (*l->at == '#')
-            skip_script_comment(l);
-        else if (!take_script_text(l, "\\\n"))
-            exit_code = take_script_word(l);
-    }
-    return exit_code == 0 && l->word_count > 0 ? pass_script_command(l, place) : exit_code;
+    l->at += strspn(l->at, BLANKS);
+    const char *start = l->at;
+    if (!take_line_feed_definition(l))
+        exit_code = take_script_command(l, l->reader->on_command);
+    if (exit_code == 0 && *l->at == '#' && (l->at == start || begins_script_line(l->at)))
+        exit_code = take_comment_line(l);
+    l->at += strcspn(l->at, "\n");
+    take_script_text(l, "\n");
+    return exit_code;
 }
 
 /* ---- the file ---- */
@@ -242,7 +322,6 @@ static void remove_carriage_returns(char *text)
     }
 }
 
-/* An export that is cut within its last line may end with "# end" too, but without a line feed. */
 static bool has_end_line(const char *text)
 {
     const char *line = text + strlen(text);
@@ -251,10 +330,8 @@ static bool has_end_line(const char *text)
     while (line > text && line[-1] != '\n')
         line--;
     line += strspn(line, BLANKS);
-    if (measure_script_line(line) == strlen(END_LINE) &&
-        strncmp(line, END_LINE, strlen(END_LINE)) == 0)
-        return strchr(line, '\n') || !strstr(text, EXPORT_HEAD);
-    return is_identity_line(line);
+    return is_identity_line(line) ||
+           (measure_script_line(line) == strlen(END_LINE) && script_begins_with(line, END_LINE));
 }
 
 int script_read(const struct cli *cli, const char *file, const void *data, size_t size,
@@ -280,5 +357,6 @@ int script_read(const struct cli *cli, const char *file, const void *data, size_
         exit_code = take_script_line(&l);
     complain_about(NO_PLACE);
     buffer_fini(&l.words);
+    free(l.starts);
     return exit_code;
 }

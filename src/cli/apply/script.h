@@ -8,12 +8,29 @@
 /* Splits a file into the words that a shell would give to its commands. It knows the quoting of
  * `clusport export`, and refuses whatever else a shell would expand, redirect or run. */
 
+struct script_word {
+    size_t offset; /* in the command's text */
+    unsigned line;
+};
+
+/* The words of a command end with NULL, and are valid during the call that gets them. */
+struct script_command {
+    struct place place; /* of its first line */
+    int argc;
+    char **argv;      /* the callee may reorder them */
+    const char *text; /* has the words in their order */
+    const struct script_word *words;
+};
+
+/* Returns the place of a word, or of a part of it: a command may continue over many lines. */
+struct place script_place_of(const struct script_command *c, const char *word);
+
+/* The callbacks for commands return 0 or an exit code. Their messages get the command's place. */
 struct script_reader {
-    /* Returns 0 or an exit code. Its messages get the place of the line. The words are valid
-     * during the call, and end with NULL. */
-    int (*on_command)(void *context, struct place place, int argc, char **argv);
-    /* An export has this comment for a resource that is stopped in a running group. */
-    void (*on_stopped_resource)(void *context, struct place place, const char *name);
+    int (*on_command)(void *context, const struct script_command *c);
+    /* An export says with `# clusport resource offline|unset 'NAME' ... #` that a resource was
+     * stopped or lacked a secret. A shell must not act on that. `c` has at least four words. */
+    int (*on_remark)(void *context, const struct script_command *c);
     /* `identity` is the text after "# end of ", which begins with "cluster". */
     void (*on_identity)(void *context, struct place place, const char *identity);
     void *context;

@@ -5,11 +5,11 @@
 
 #include "base/array.h"
 #include "base/secret_value.h"
-#include "base/type_secrets.h"
 #include "cli/objects/group_details.h"
 #include "cli/objects/last_error.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
+#include "cli/objects/secret_file.h"
 #include "cli/objects/type_definition.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
@@ -20,7 +20,6 @@ struct compared_type {
     json_t *definition;
     json_t *formats[2];   /* of a new object's private and common properties */
     json_t *common_names; /* those that mean a common property without an option */
-    struct map *secrets;
 };
 
 static void compared_type_free(struct compared_type *t)
@@ -29,7 +28,6 @@ static void compared_type_free(struct compared_type *t)
     json_decref(t->formats[false]);
     json_decref(t->formats[true]);
     json_decref(t->common_names);
-    map_destroy(t->secrets);
     free(t);
 }
 
@@ -51,7 +49,6 @@ static const struct compared_type *find_compared_type(struct value_comparison *c
         return t;
     t = or_exit(calloc(1, sizeof(*t)));
     t->definition = definition;
-    t->secrets = or_exit(type_secrets_read(definition));
     t->formats[false] = name ? ask_resource_formats(cli, name, false) : NULL;
     t->formats[true] = name ? ask_resource_formats(cli, name, true)
                             : ask_formats(cli->cluster, CLUSPORT_CLUSTER_GET_GROUP_PROPERTY_FMTS);
@@ -116,8 +113,9 @@ static char *word_present_value(const struct listed_property *p)
 
 static bool is_withheld_name(const struct compared_scope *s, const char *name)
 {
-    return !s->is_common && (type_secrets_have(s->type->secrets, name) ||
-                             (s->o->group && type_has_command(s->type->definition, name)));
+    const char *type = s->o->wanted->type;
+    return !s->is_common &&
+           known_type_withholds(&s->comparison->plan->present.types, type ? type : "", name);
 }
 
 /* `old` and `new` are NULL for no value, and for the default. */
@@ -269,13 +267,29 @@ static int choose_value_scope(struct compared_scope *own, const struct wanted_va
     return complaint ? cli_usage(cli, "%s", complaint) : 0;
 }
 
-static int take_named_value(struct compared_scope scopes[2], const struct wanted_value *v)
+/* A run plans several times, and reads each file once: it may be a pipe, or be replaced. */
+static int read_wanted_secret(const struct compared_scope *s, struct wanted_value *v)
+{
+    char *item;
+    const int exit_code = secret_file_read(&s->comparison->plan->present.types, s->o->wanted->type,
+                                           s->is_common, v->secret_file, &item);
+    if (exit_code != 0)
+        return exit_code;
+    free(TAKE_PTR(v->secret_file));
+    free(v->item);
+    v->item = item;
+    return 0;
+}
+
+static int take_named_value(struct compared_scope scopes[2], struct wanted_value *v)
 {
     const struct cli *cli = scopes->comparison->plan->cli;
     _cleanup_free_ char *name = or_exit(strndup(v->item, strcspn(v->item, "=")));
     bool is_common;
     complain_about(v->place);
-    const int exit_code = choose_value_scope(&scopes[false], v, name, &is_common);
+    int exit_code = choose_value_scope(&scopes[false], v, name, &is_common);
+    if (exit_code == 0 && v->secret_file)
+        exit_code = read_wanted_secret(&scopes[is_common], v);
     if (exit_code != 0)
         return exit_code;
     if (is_common && strcasecmp(name, "PersistentState") == 0)
@@ -284,7 +298,8 @@ static int take_named_value(struct compared_scope scopes[2], const struct wanted
     if (!s->named)
         s->named = or_exit(map_create());
     const struct wanted_value *other = map_get(s->named, name);
-    if (other && strcmp(other->item + strcspn(other->item, "="), v->item + strlen(name)) != 0)
+    if (other && !v->yields &&
+        strcmp(other->item + strcspn(other->item, "="), v->item + strlen(name)) != 0)
         return cli_usage(cli, "%s of '%s' has another value at %s:%u", name, s->o->name,
                          other->place.file, other->place.line);
     if (other)
@@ -318,6 +333,7 @@ static void reset_unnamed_values(struct compared_scope *s)
                 note_unchanged_value(c->plan->kept, s, name);
         } else if (setting->omission == OMISSION_WITHHELD) {
             note_unchanged_value(c->plan->not_compared, s, name);
+            s->may_lack_value |= v ? !v->yields : setting->is_command;
         } else if (v || setting->omission == OMISSION_NONE) {
             _cleanup_free_ char *old = word_present_value(&setting->property);
             item_list_append(&s->resets, name);
@@ -362,11 +378,13 @@ static struct property_arguments encode_whole_values(const struct compared_scope
         if (!((struct wanted_value *)e->value)->is_unset)
             item_list_append(&all, ((struct wanted_value *)e->value)->item);
     for (const struct object_setting *k = now->items; k && k < now->items + now->count; k++) {
-        if (k->omission || !(k->is_secret || k->has_password) ||
+        const bool is_withheld = k->omission == OMISSION_WITHHELD;
+        if ((k->omission && !is_withheld) || !(k->is_secret || k->has_password) ||
             (s->named && map_get(s->named, k->property.name)))
             continue;
         _cleanup_free_ char *value = word_present_value(&k->property);
-        json_t *item = json_sprintf("%s=%s", k->property.name, value);
+        json_t *item =
+            json_sprintf("%s=%s", k->property.name, is_withheld ? SECRET_PLACEHOLDER : value);
         json_push(kept, item);
         item_list_append(&all, json_string_value(item));
     }
@@ -375,14 +393,24 @@ static struct property_arguments encode_whole_values(const struct compared_scope
     return a;
 }
 
+static int take_named_values(struct compared_scope scopes[2], bool that_yield)
+{
+    const struct wanted_object *w = scopes->o->wanted;
+    int exit_code = 0;
+    for (size_t i = 0; i < w->value_count && exit_code == 0; i++)
+        if (w->values[i].yields == that_yield)
+            exit_code = take_named_value(scopes, &w->values[i]);
+    return exit_code;
+}
+
 static int compare_both_scopes(struct compared_scope scopes[2])
 {
     struct plan_object *o = scopes->o;
-    for (size_t i = 0; i < o->wanted->value_count; i++) {
-        const int exit_code = take_named_value(scopes, &o->wanted->values[i]);
-        if (exit_code != 0)
-            return exit_code;
-    }
+    int exit_code = take_named_values(scopes, false);
+    if (exit_code == 0)
+        exit_code = take_named_values(scopes, true);
+    if (exit_code != 0)
+        return exit_code;
     if (o->present) {
         reset_unnamed_values(&scopes[true]);
         reset_unnamed_values(&scopes[false]);

@@ -5,7 +5,8 @@
 #include "cli/apply/plan.h"
 
 /* Compares the properties of a declared object. One that the files name gets their value. One that
- * they lack is reset if an export would have it, unless it is a secret. */
+ * they lack is reset if an export would have it, unless it is a secret that no line or
+ * remark unsets. */
 
 struct value_comparison {
     struct plan *plan;

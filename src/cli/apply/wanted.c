@@ -10,6 +10,7 @@
 #include "change/object_limits.h"
 #include "change/property_list.h"
 #include "cli/apply/script.h"
+#include "cli/objects/secret_file.h"
 #include "cli/objects/verb_arguments.h"
 #include "cli/options.h"
 #include "cli/text/text.h"
@@ -22,6 +23,7 @@ struct declaration {
     enum cli_object_type kind;
     int argc;
     char **argv;
+    const struct script_command *command;
 };
 
 static const char *kind_word_of(const struct wanted_object *o)
@@ -60,27 +62,42 @@ static int refuse_contradiction(const struct declaration *d, const struct wanted
 
 /* ---- properties ---- */
 
+static void append_wanted_value(struct wanted_object *o, struct wanted_value v)
+{
+    or_exit(ARRAY_RESERVE(o->values, o->value_capacity, o->value_count + 1) ? o : NULL);
+    o->values[o->value_count++] = v;
+}
+
 /* A word that is no assignment is mostly the rest of a value with blanks, and may be a secret. */
 static int add_wanted_values(const struct declaration *d, struct wanted_object *o,
                              const struct verb_arguments *a, bool are_unset)
 {
     if (a->secrets.count > 0)
-        return cli_usage(d->cli, "--secret would ask for a value; put secrets into a second file");
-    if (o->value_count + (size_t)a->count > PROPERTY_LIST_MAX)
+        return cli_usage(d->cli, "--secret would ask for a value; use --secret-file NAME=PATH");
+    if (o->value_count + (size_t)a->count + (size_t)a->secret_files.count > PROPERTY_LIST_MAX)
         return cli_usage(d->cli, "an object has at most %d properties", PROPERTY_LIST_MAX);
+    const enum value_scope scope = a->is_common      ? SCOPE_COMMON
+                                   : a->is_unchecked ? SCOPE_PRIVATE
+                                                     : SCOPE_BY_NAME;
     for (int i = 0; i < a->count; i++) {
         const char *item = a->items[i], *equals = strchr(item, '=');
-        if (!*item || equals == item || (equals != NULL) == are_unset)
-            return cli_usage(d->cli, "property %d of this line is not %s", i + 1,
+        const struct place place = script_place_of(d->command, item);
+        if (!*item || equals == item || (equals != NULL) == are_unset) {
+            complain_about(place);
+            return cli_usage(d->cli, "property %d of this command is not %s", i + 1,
                              are_unset ? "a name" : "NAME=VALUE; a value with blanks needs quotes");
-        or_exit(ARRAY_RESERVE(o->values, o->value_capacity, o->value_count + 1) ? o : NULL);
-        o->values[o->value_count++] =
-            (struct wanted_value){.item = or_exit(strdup(item)),
-                                  .is_unset = are_unset,
-                                  .scope = a->is_common      ? SCOPE_COMMON
-                                           : a->is_unchecked ? SCOPE_PRIVATE
-                                                             : SCOPE_BY_NAME,
-                                  .place = d->place};
+        }
+        append_wanted_value(o, (struct wanted_value){.item = or_exit(strdup(item)),
+                                                     .is_unset = are_unset,
+                                                     .scope = scope,
+                                                     .place = place});
+    }
+    for (int i = 0; i < a->secret_files.count; i++) {
+        const char *option = a->secret_files.items[i];
+        append_wanted_value(o, (struct wanted_value){.item = secret_file_placeholder(option),
+                                                     .secret_file = or_exit(strdup(option)),
+                                                     .scope = scope,
+                                                     .place = script_place_of(d->command, option)});
     }
     return 0;
 }
@@ -199,6 +216,51 @@ static int declare_offline(struct declaration *d)
     return declare_run(d, RUN_OFFLINE);
 }
 
+/* ---- renames ---- */
+
+static int declare_rename(struct declaration *d)
+{
+    struct wanted *w = d->wanted;
+    struct verb_arguments a;
+    const int exit_code = take_renaming_arguments(d->cli, d->kind, d->argc, d->argv, &a);
+    if (exit_code != 0)
+        return exit_code;
+    struct wanted_object *o = mention_object(w, d->kind, a.name, d->place);
+    if (o->rename_number) {
+        const struct wanted_rename *other = &w->renames[o->rename_number - 1];
+        return strcmp(other->new_name, a.items[0]) == 0
+                   ? 0
+                   : refuse_contradiction(d, o, "another new name", other->place);
+    }
+    or_exit(ARRAY_RESERVE(w->renames, w->rename_capacity, w->rename_count + 1) ? w : NULL);
+    w->renames[w->rename_count++] = (struct wanted_rename){d->kind, or_exit(strdup(a.name)),
+                                                           or_exit(strdup(a.items[0])), d->place};
+    o->rename_number = w->rename_count;
+    return 0;
+}
+
+/* An object that no line declares under its new name would be pruned, or be nobody's. */
+static int check_wanted_rename(const struct wanted *w, const struct wanted_rename *r)
+{
+    const struct map *all = r->kind == CLI_GROUP ? w->groups : w->resources;
+    const struct wanted_object *old = map_get(all, r->old_name), *o = old;
+    complain_about(r->place);
+    if ((old->is_created || old->is_deleted) && !text_equal(r->old_name, r->new_name))
+        return cli_usage(w->cli,
+                         "the %s '%s' is renamed here, and %s at %s:%u; use its new name "
+                         "in all other lines",
+                         kind_word_of(old), r->old_name, old->is_created ? "created" : "deleted",
+                         old->place.file, old->place.line);
+    for (unsigned length = 0; o && o->rename_number && length < MAX_DEPTH; length++) {
+        r = &w->renames[o->rename_number - 1];
+        o = map_get(all, r->new_name);
+        if (o && (o->is_created || o->is_deleted))
+            return 0;
+    }
+    return cli_usage(w->cli, "no line creates the %s '%s', which is a new name of '%s'",
+                     kind_word_of(old), r->new_name, old->name);
+}
+
 /* ---- dependencies ---- */
 
 static int add_wanted_link(const struct cli *cli, struct wanted_object *o, struct wanted_link link)
@@ -295,6 +357,7 @@ static const struct {
     {"unset", OF_GROUP | OF_RESOURCE, declare_unset},
     {"depend", OF_GROUP | OF_RESOURCE, declare_depend},
     {"owners", OF_GROUP | OF_RESOURCE, declare_owners},
+    {"rename", OF_GROUP | OF_RESOURCE, declare_rename},
     {"offline", OF_GROUP | OF_RESOURCE, declare_offline},
     {"stop", OF_GROUP | OF_RESOURCE, declare_offline},
     {"online", OF_GROUP, declare_online},
@@ -316,8 +379,10 @@ static int refuse_options_of_call(const struct cli *cli, int argc, char **argv)
     return 0;
 }
 
-static int take_declaration(struct wanted *w, struct place place, int argc, char **argv)
+static int take_declaration(struct wanted *w, const struct script_command *c)
 {
+    const int argc = c->argc;
+    char **argv = c->argv;
     const bool is_ours = argc > 2 && strcmp(argv[0], "clusport") == 0;
     const unsigned kind = !is_ours                           ? 0
                           : strcmp(argv[1], "group") == 0    ? OF_GROUP
@@ -329,25 +394,41 @@ static int take_declaration(struct wanted *w, struct place place, int argc, char
     for (size_t i = 0; i < ARRAY_SIZE(declaring_verbs); i++)
         if ((declaring_verbs[i].kinds & kind) && strcmp(argv[2], declaring_verbs[i].verb) == 0)
             return declaring_verbs[i].declare(&(struct declaration){
-                w, w->cli, place, kind == OF_GROUP ? CLI_GROUP : CLI_RESOURCE, argc - 2, argv + 2});
+                w, w->cli, c->place, kind == OF_GROUP ? CLI_GROUP : CLI_RESOURCE, argc - 2,
+                argv + 2, c});
+    if (strchr(argv[0], '=') || argv[0][0] == '-')
+        return cli_usage(w->cli, "this line declares nothing; if it continues a command, the line "
+                                 "before it must end with \\ and must not be a comment");
     return cli_usage(w->cli, "this line declares nothing; a file has only `clusport group "
-                             "create|set|unset|depend|owners|online|offline|delete` and `clusport "
-                             "resource create|set|unset|depend|owners|offline`");
+                             "create|set|unset|depend|owners|rename|online|offline|delete` and "
+                             "`clusport resource create|set|unset|depend|owners|rename|offline`");
 }
 
-static int on_script_command(void *wanted, struct place place, int argc, char **argv)
+static int on_script_command(void *wanted, const struct script_command *c)
 {
     struct wanted *w = wanted;
-    const int exit_code = take_declaration(w, place, argc, argv);
+    const int exit_code = take_declaration(w, c);
     /* Each resource may also have an expression, which counts as a name until the end. */
     if (exit_code == 0 && map_count(w->groups) + map_count(w->resources) > 2 * MAX_OBJECTS)
         return cli_usage(w->cli, "a cluster has at most %d objects", MAX_OBJECTS);
     return exit_code;
 }
 
-static void on_script_stopped_resource(void *wanted, struct place place, const char *name)
+/* A remark needs no line that creates its resource, so it may stay when that is removed. */
+static int on_script_remark(void *wanted, const struct script_command *c)
 {
-    mention_object(wanted, CLI_RESOURCE, name, place)->may_stay_stopped = true;
+    char **word = c->argv + (c->argc > 4 && strcmp(c->argv[3], "--") == 0 ? 4 : 3);
+    struct wanted_object *o = mention_object(wanted, CLI_RESOURCE, *word, c->place);
+    const bool unsets = strcmp(c->argv[2], "unset") == 0;
+    o->may_stay_stopped |= !unsets;
+    while (unsets && *++word)
+        if (**word && !strchr(*word, '='))
+            append_wanted_value(o, (struct wanted_value){.item = or_exit(strdup(*word)),
+                                                         .is_unset = true,
+                                                         .yields = true,
+                                                         .scope = SCOPE_PRIVATE,
+                                                         .place = c->place});
+    return 0;
 }
 
 static void on_script_identity(void *wanted, struct place place, const char *identity)
@@ -366,9 +447,11 @@ struct wanted wanted_begin(struct cli *cli)
 
 int wanted_add_file(struct wanted *w, const char *file, const void *data, size_t size)
 {
-    const struct script_reader reader = {on_script_command, on_script_stopped_resource,
-                                         on_script_identity, w};
-    return script_read(w->cli, file, data, size, &reader);
+    const struct script_reader reader = {on_script_command, on_script_remark, on_script_identity,
+                                         w};
+    or_exit(ARRAY_RESERVE(w->files, w->file_capacity, w->file_count + 1) ? w : NULL);
+    char *name = w->files[w->file_count++] = or_exit(strdup(file));
+    return script_read(w->cli, name, data, size, &reader);
 }
 
 static int check_wanted_objects(struct wanted *w, const struct map *all, size_t *declared)
@@ -391,20 +474,27 @@ static int check_wanted_objects(struct wanted *w, const struct map *all, size_t 
 int wanted_finish(struct wanted *w)
 {
     size_t declared = 0;
-    int exit_code = check_wanted_objects(w, w->groups, &declared);
+    int exit_code = 0;
+    for (size_t i = 0; i < w->rename_count && exit_code == 0; i++)
+        exit_code = check_wanted_rename(w, &w->renames[i]);
+    if (exit_code == 0)
+        exit_code = check_wanted_objects(w, w->groups, &declared);
     if (exit_code == 0)
         exit_code = check_wanted_objects(w, w->resources, &declared);
     complain_about(NO_PLACE);
-    return exit_code == 0 && declared == 0 ? cli_usage(w->cli, "no line creates or deletes a group")
-                                           : exit_code;
+    if (exit_code == 0 && declared == 0 && !w->may_be_empty)
+        return cli_usage(w->cli, "no line creates or deletes a group");
+    return exit_code;
 }
 
 static void free_wanted_objects(struct map *all)
 {
     for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
         struct wanted_object *o = e->value;
-        for (size_t i = 0; i < o->value_count; i++)
+        for (size_t i = 0; i < o->value_count; i++) {
             free(o->values[i].item);
+            free(o->values[i].secret_file);
+        }
         for (char **owner = o->owners; owner && *owner; owner++)
             free(*owner);
         free(o->owners);
@@ -422,4 +512,12 @@ void wanted_fini(struct wanted *w)
     free_wanted_objects(w->groups);
     free_wanted_objects(w->resources);
     map_destroy(w->identities);
+    for (size_t i = 0; i < w->rename_count; i++) {
+        free(w->renames[i].old_name);
+        free(w->renames[i].new_name);
+    }
+    free(w->renames);
+    for (size_t i = 0; i < w->file_count; i++)
+        free(w->files[i]);
+    free(w->files);
 }

@@ -13,7 +13,10 @@ enum value_scope { SCOPE_BY_NAME, SCOPE_COMMON, SCOPE_PRIVATE };
 
 struct wanted_value {
     char *item; /* NAME=VALUE, or NAME if it is unset */
+    /* NAME=PATH of --secret-file, until values.c has replaced the placeholder in `item`. */
+    char *secret_file;
     bool is_unset;
+    bool yields; /* only a remark of an export unsets it, so any line for the property wins */
     enum value_scope scope;
     struct place place;
 };
@@ -44,17 +47,31 @@ struct wanted_object {
     char **owners; /* ends with NULL; NULL without a line, and empty for --any */
     struct place owners_place;
     enum wanted_run run;
+    size_t rename_number;  /* the index of the line that renames it, plus 1; or 0 */
     bool may_stay_stopped; /* a comment says that it was stopped when it was exported */
+};
+
+/* It acts if the old name exists and the new one does not. Renames may form a chain, which ends at
+ * a name that a line creates or deletes. */
+struct wanted_rename {
+    enum cli_object_type kind;
+    char *old_name, *new_name;
+    struct place place;
 };
 
 struct wanted {
     struct cli *cli;
     struct map *groups, *resources; /* struct wanted_object */
     struct map *identities;         /* the clusters that end lines name; the value is the file */
+    char **files;                   /* their names, to which the places point */
+    size_t file_count, file_capacity;
+    struct wanted_rename *renames;
+    size_t rename_count, rename_capacity;
+    bool may_be_empty; /* the caller accepts files that declare no group */
 };
 
 struct wanted wanted_begin(struct cli *cli);
-/* These return 0, or an exit code after a message. `file` is a name that must stay valid. */
+/* These return 0, or an exit code after a message. */
 [[nodiscard]] int wanted_add_file(struct wanted *w, const char *file, const void *data,
                                   size_t size);
 /* Checks what needs all files: that each object which a line uses is created. */

@@ -18,6 +18,8 @@
 #include "cli/objects/property_arguments.h"
 #include "cli/objects/property_scope.h"
 #include "cli/objects/resource_details.h"
+#include "cli/objects/secret_file.h"
+#include "cli/objects/settings.h"
 #include "cli/objects/shown_properties.h"
 #include "cli/objects/type_definition.h"
 #include "cli/objects/verb_arguments.h"
@@ -73,6 +75,20 @@ static int take_setting(struct cli *cli, struct verb_arguments *a, struct settin
     require_utf8(a->count, a->items);
     *ret = (struct setting){{.items = a->items, .count = a->count}, a->is_common, a->is_unchecked};
     return 0;
+}
+
+/* Adds NAME=VALUE to the items for each `--secret-file NAME=PATH`. Returns 0 or an exit code. */
+static int add_secret_files(struct cli *cli, const struct value_list *options, const char *type,
+                            struct setting *s)
+{
+    _cleanup_(known_types_fini) struct known_types types = {cli};
+    if (options->count > 0 && !known_types_learn_access(&types))
+        return cli_last_error(cli, "cannot use type", type);
+    int exit_code = 0;
+    for (int i = 0; i < options->count && exit_code == 0; i++)
+        exit_code = secret_file_read(&types, type, s->common, options->items[i],
+                                     &s->given.items[s->given.count++]);
+    return exit_code;
 }
 
 /* Decides which of the given properties are common. `resource` is NULL for a new one. */
@@ -136,11 +152,12 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    if (s.given.count == 0)
+    if (s.given.count + a.secret_files.count == 0)
         cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
-    char *type = cli_object_text(&o, ClusportPartRealType);
-    exit_code = check_setting(cli, &s, type, o.resource);
-    free(type);
+    _cleanup_free_ char *type = cli_object_text(&o, ClusportPartRealType);
+    exit_code = add_secret_files(cli, &a.secret_files, type, &s);
+    if (exit_code == 0)
+        exit_code = check_setting(cli, &s, type, o.resource);
     if (exit_code != 0)
         return exit_code;
     const int verdict = preview_scoped_items(cli, &o, &s.given, false);
@@ -287,6 +304,8 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     int exit_code = take_creation_arguments(cli, CLI_RESOURCE, argc, argv, &a);
     if (exit_code == 0)
         exit_code = take_setting(cli, &a, &s);
+    if (exit_code == 0)
+        exit_code = add_secret_files(cli, &a.secret_files, a.type, &s);
     if (exit_code != 0)
         return exit_code;
     const char *name = a.name, *type = a.type;
@@ -561,6 +580,8 @@ const struct command command_resource = {
             "\n"
             "--secret PROPERTY  prompt for the value, or read a line from standard input;\n"
             "                   command-line arguments are visible to all users\n"
+            "--secret-file PROPERTY=PATH\n"
+            "                   take a secret from a file, without its final line feed\n"
             "--common           select the properties of all types, such as RestartDelay;\n"
             "                   needed only if the name could mean a private property\n"
             "--or-update        accept an existing resource or dependency, set the given\n"
