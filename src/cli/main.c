@@ -194,6 +194,20 @@ static const char *find_command_of_verb(const char *word)
     return NULL;
 }
 
+/* A shell gives the CR of a Windows line end to the last argument. Each export begins with `group
+ * create`, so its refusal stops the script before any change. Returns 0 or an exit code. */
+static int check_script_line_end(const struct cli *cli, int argc, char **argv)
+{
+    static const char advice[] = "the last argument ends with a carriage return; save a script "
+                                 "with LF line ends, or give an export to `clusport apply FILE`";
+    if (!*argv[argc - 1] || strchr(argv[argc - 1], '\0')[-1] != '\r')
+        return 0;
+    if (cli->command == &command_group && argc > 2 && strcmp(argv[2], "create") == 0)
+        return cli_usage(cli, "%s", advice);
+    cli_note(cli, "warning: %s", advice);
+    return 0;
+}
+
 int main(int argc, char **argv)
 {
     static struct cli cli;
@@ -248,9 +262,9 @@ int main(int argc, char **argv)
     if (!cli.command)
         return refuse_command(&cli, name);
 
-    if (*argv[argc - 1] && strchr(argv[argc - 1], '\0')[-1] == '\r')
-        cli_note(&cli, "warning: the last argument ends with a carriage return; in a script with "
-                       "Windows line ends, end each line with \" #\"");
+    r = check_script_line_end(&cli, argc, argv);
+    if (r)
+        return r;
     /* The server chooses the cluster itself, because ssh's forwarding ends at an exec. */
     if (cli.command == &command_serve)
         return cli.command->run(&cli, given_count, given);

@@ -315,7 +315,7 @@ class Resources(Site):
         self.addCleanup(self.clusport, "node1", "group", "delete", "site", "--recursive")
 
         def site(text):
-            return [line for line in text.splitlines() if re.match("clusport .*'(site|app)'", line)]
+            return [line for line in text.replace("\\\n", "").splitlines() if re.match("clusport .*'(site|app)'", line)]
         self.assertEqual(site(self.clusport("node1", "export")), site(script))
         self.clusport("node1", "group", "online", "site", "--wait")
         states, edited = self.states("node1", "resource/app"), script.replace("RestartThreshold=5", "RestartThreshold=6")

@@ -29,7 +29,11 @@
 
 /* `clusport export` prints the commands that create or update groups, on this cluster or another.
  * People keep the script in version control, so it has no times and no ids, and each of its
- * commands can be repeated. Commands that name nodes, or start or stop something, are comments. */
+ * commands can be repeated. Commands that name nodes, or start, stop or unset something, are
+ * comments. */
+
+/* Each property has a line of its own, so that a diff shows what has changed. */
+#define NEXT_LINE " \\\n    "
 
 struct script {
     struct cli *cli;
@@ -102,12 +106,6 @@ static void put_script_word(struct script *s, const char *before, const char *te
     s->has_line_feed = true;
 }
 
-/* The comment sign hides the CR of a Windows line end from the shell. */
-static void end_command(struct script *s)
-{
-    put_script_text(s, " #\n");
-}
-
 /* Writes the start of a command. `has_dash` says that a later word looks like an option. */
 static void begin_command(struct script *s, const char *command, const char *name, bool has_dash)
 {
@@ -124,7 +122,8 @@ static void put_command(struct script *s, const char *command, const char *name,
     begin_command(s, command, name, has_dash);
     for (size_t i = 0; i < count; i++)
         put_script_word(s, " ", words[i]);
-    end_command(s);
+    /* By its end `apply` tells an exported comment from a line that somebody has disabled. */
+    put_script_text(s, *command == '#' ? " #\n" : "\n");
 }
 
 /* ---- settings ---- */
@@ -143,11 +142,12 @@ static const char *word_setting(struct script *s, const struct listed_property *
 static void put_script_setting(struct script *s, const struct object_setting *setting)
 {
     struct buffer *out = &s->commands;
-    const size_t size = setting->plain_name_length + setting->plain_length + strlen(" '='");
+    const size_t size =
+        setting->plain_name_length + setting->plain_length + strlen(NEXT_LINE "'='");
     if (setting->plain_name_length == 0 || setting->plain_length == 0) {
-        put_script_word(s, " ", word_setting(s, &setting->property));
+        put_script_word(s, NEXT_LINE, word_setting(s, &setting->property));
     } else if (buffer_reserve(out, size) == 0) {
-        char *at = mempcpy(out->data + out->size, " '", 2);
+        char *at = mempcpy(out->data + out->size, NEXT_LINE "'", strlen(NEXT_LINE "'"));
         at = mempcpy(at, setting->property.name, setting->plain_name_length);
         *at++ = '=';
         at = mempcpy(at, setting->property.value, setting->plain_length);
@@ -242,6 +242,26 @@ static void end_object(struct script *s, const struct configured_object *o, cons
         put_command(s, command, o->name, o->owners.items, o->owners.count);
 }
 
+static bool has_setting_named(const struct object_settings *settings, const char *name)
+{
+    for (size_t i = 0; i < settings->count; i++)
+        if (strcasecmp(settings->items[i].property.name, name) == 0)
+            return true;
+    return false;
+}
+
+/* `apply` keeps a secret that nothing names, so without this it could not take a new one back. */
+static void put_unset_secrets(struct script *s, const char *resource)
+{
+    if (s->configuration.types.is_reader)
+        return;
+    JSON_FOREACH (each, s->own.secret_names) {
+        const char *name = json_string_value(each);
+        if (!has_setting_named(&s->own, name))
+            put_command(s, "# clusport resource unset", resource, &name, 1);
+    }
+}
+
 /* ---- resources and groups ---- */
 
 static void put_resource(struct script *s, const struct configured_resource *r)
@@ -259,12 +279,13 @@ static void put_resource(struct script *s, const struct configured_resource *r)
     if (has_dash)
         put_script_word(s, " -- ", name);
     put_settings(s, &s->own);
-    end_command(s);
+    put_script_text(s, "\n");
     if (has_written_setting(&s->common)) {
         begin_command(s, "clusport resource set --common", name, false);
         put_settings(s, &s->common);
-        end_command(s);
+        put_script_text(s, "\n");
     }
+    put_unset_secrets(s, name);
     end_object(s, &r->o, "# clusport resource owners");
 }
 
@@ -295,7 +316,7 @@ static void put_group(struct script *s, const struct configured_group *g)
 {
     const char *name = g->o.name;
     find_settings(s, &g->o, NULL);
-    put_script_text(s, "#\n"); /* an empty line with a CR would be a command */
+    put_script_text(s, "#\n"); /* a shell would stop at an empty line with a CR, without advice */
     put_command(s,
                 json_object_get(s->alike_groups, name) ? "clusport group create --or-update --force"
                                                        : "clusport group create --or-update",
@@ -304,13 +325,13 @@ static void put_group(struct script *s, const struct configured_group *g)
     if (is_single || has_written_setting(&s->common)) {
         begin_command(s, "clusport group set", name, false);
         put_settings(s, &s->common);
-        put_script_text(s, is_single ? " '" SINGLE_NODE "=1'" : "");
-        end_command(s);
+        put_script_text(s, is_single ? NEXT_LINE "'" SINGLE_NODE "=1'" : "");
+        put_script_text(s, "\n");
     }
     if (has_written_setting(&s->own)) {
         begin_command(s, "clusport group set --unchecked", name, has_setting_like_option(&s->own));
         put_settings(s, &s->own);
-        end_command(s);
+        put_script_text(s, "\n");
     }
     end_object(s, &g->o, "# clusport group owners");
     for (size_t i = 0; i < g->resource_count; i++)
@@ -424,7 +445,7 @@ static int choose_named_groups(struct script *s, char **names)
  * a command that it cannot find. So that line has only plain words, and precedes `set -e`. */
 static void print_script_head(const struct script *s)
 {
-    puts("# Written by clusport export. To create or update these groups: sh FILE");
+    puts("# Written by clusport export. To create or update these groups: clusport apply FILE");
     if (json_array_size(s->secrets) > 0) {
         char *names = join_texts(s->secrets, ", "), *safe = escape_controls(names, "");
         printf("# WARNING: this file contains secrets: %s\n", safe);
@@ -437,8 +458,8 @@ static void print_script_head(const struct script *s)
         free(safe);
         free(names);
     }
-    puts("# End each line with \" #\", so that it also runs with Windows line ends.\n"
-         "set -e #");
+    /* The comment hides a CR. The first command then refuses Windows line ends, and says why. */
+    puts("set -e # a shell stops at the first error");
     if (s->has_line_feed)
         puts("nl=$(printf '\\n.'); nl=${nl%.} # a line feed");
 }
@@ -566,10 +587,10 @@ const struct command command_export = {
     .name = "export",
     .arguments = "[GROUP...]",
     .summary = "print a script that creates or updates groups",
-    .help = "clusport export web > web.sh; CLUSPORT_CLUSTER=other sh web.sh\n"
-            "Without GROUP, all groups are exported. The script sets only what differs from\n"
-            "the defaults; a second run sets it again and resets nothing. It starts nothing:\n"
-            "owners, and whether a group runs, are comments that you can turn into commands.\n"
+    .help = "clusport export web >web.sh; CLUSPORT_CLUSTER=other clusport apply web.sh\n"
+            "Without GROUP, all groups are exported. The script has only what differs from\n"
+            "the defaults, one property to a line. A shell can run it too, but resets nothing.\n"
+            "Owners, and whether a group runs, are comments that you can turn into commands.\n"
             "Only a complete script has the last line \"# end of cluster 'NAME'\". A warning\n"
             "lists any secrets and command lines in it. If they are withheld from you, the\n"
             "script lacks them and the exit status is 1.\n"

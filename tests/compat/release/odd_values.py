@@ -151,8 +151,9 @@ def make_export(version, _folder):
 
 
 def sort_commands(script):
-    """The order of an export and its comments are not promised."""
-    return "\n".join(sorted(line for line in script.splitlines() if not line.startswith("#")))
+    """The order of an export, its line breaks and its comments are not promised."""
+    lines = script.replace(" \\\n    ", " ").splitlines()
+    return "\n".join(sorted(line.partition(" #")[0] for line in lines if not line.startswith("#")))
 
 
 def read_everything(version, folder):

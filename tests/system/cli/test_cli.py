@@ -341,11 +341,11 @@ class CommandLine(CommandTest):
         self.done("group", "create", "later")
         self.addCleanup(self.done, "group", "delete", "later")
         self.done("group", "depend", "later", self.group)
-        self.assertIn(f"clusport group depend --or-update 'later' '{self.group}' #\n", self.done("export"))
+        self.assertIn(f"clusport group depend --or-update 'later' '{self.group}'\n", self.done("export"))
         self.done("group", "create", "--", "-odd")
         self.addCleanup(self.done, "group", "delete", "--", "-odd")
         self.done("group", "depend", "--", "later", "-odd")
-        self.assertIn("clusport group depend --or-update -- 'later' '-odd' #\n", self.done("export"))
+        self.assertIn("clusport group depend --or-update -- 'later' '-odd'\n", self.done("export"))
         self.assertIn(f"left out of 'later': it starts after '{self.group}'", run("export", "later").stderr)
         self.done("group", "set", self.group, "Priority=3000", "AntiAffinityClassNames='big disks' \"it's\" web")
         commands = self.done("export", self.group)
@@ -503,7 +503,7 @@ class CommandLine(CommandTest):
             self.assertIn(shown, outputs[which])
         self.assertIn(r"e\u001b[7mvil", outputs["ports"])
         self.assertEqual(json.loads(outputs["json"])["properties"]["state"], "/run/" + evil)
-        again = outputs["export"].replace("clusport resource create", "printf %s").splitlines()
+        again = outputs["export"].replace("\\\n", "").replace("clusport resource create", "printf %s").splitlines()
         whole = subprocess.run(["sh"], input="\n".join(line for line in again if line.startswith("printf")), text=True,
                                capture_output=True, timeout=LIMIT).stdout
         self.assertIn("state=/run/" + evil.replace("\r", "\n"), whole)

@@ -31,8 +31,8 @@ class Export(CliTest):
         bare = self.done("export")
         self.assertIn("--unchecked sets", self.refused(1, "group", "set", "web", "team=blue"))
         self.do("group set web --unchecked team=red Priority=own", "group set web Team=blue Priority=1000 singlenode=1")
-        self.assertIn("clusport group set 'web' 'Priority=1000' 'SingleNode=1' #\n"
-                      "clusport group set --unchecked 'web' 'Priority=own' 'team=blue' #\n", self.done("export"))
+        self.assertIn("clusport group set 'web' \\\n    'Priority=1000' \\\n    'SingleNode=1'\n"
+                      "clusport group set --unchecked 'web' \\\n    'Priority=own' \\\n    'team=blue'\n", self.done("export"))
         self.assertIn("did you mean 'Priority'?", self.refused(1, "group", "unset", "web", "team", "Prioriy"))
         self.assertEqual(self.show("web", "group")["properties"]["team"], "blue")
         self.assertEqual([self.json("group", "unset", "web", "Priority")["changed"] for _ in range(2)], [True, False])

@@ -179,13 +179,22 @@ class Input(CommandTest):
         self.done("resource", "set", "page", "--common", "Description=two\nlines\r\n")
         commands = self.done("export", self.group)
         windows = commands.replace("\n", "\r\n")
-        for text in commands, commands.rstrip(), windows, windows.rstrip(), commands.replace("\n", "\r\n", 4):
+        for text in commands, commands.rstrip():
             for encoding in "utf-8", "utf-8-sig":
                 self.done("group", "delete", self.group, "--recursive")
                 self.run_script(text, encoding)
                 self.assertEqual(self.done("export", self.group), commands)
-        with self.assertRaises(subprocess.CalledProcessError):  # an error still ends it
-            self.run_script(windows.replace("set -e #", "set -e #\r\nfalse #"), "utf-8-sig")
+        self.done("group", "delete", self.group, "--recursive")
+        before, path = self.revision(), os.path.join(self.service.folder, "windows.sh")
+        for encoding in "utf-8", "utf-8-sig":
+            with open(path, "w", encoding=encoding, newline="") as script:
+                script.write(windows)
+            for shell in "sh", "bash":
+                result = run_shell(path, shell=shell)
+                self.assertEqual((result.returncode, self.revision()), (2, before))
+                self.assertIn("`clusport apply FILE`", result.stderr)
+        self.done("apply", path)
+        self.assertEqual(self.done("export", self.group), commands)
 
     def test_text_that_is_not_utf8(self):
         latin1 = os.fsdecode(b"B\xfcro")

@@ -538,8 +538,8 @@ class Messages(CliTest):
         words = ["a\tb", "c\nd", 'e"', "f\\", "g'", "h"]
         self.done("resource", "set", "s", "List=" + shlex.join(words), "Path=\x85'")
         code, script, _ = outcome("export")
-        commands = [re.sub(r" '\w+=.* #", " ... #", line) for line in script.splitlines() if line.startswith("clusport")]
-        self.assertEqual((code, commands), (0, [f"clusport {line} #" for line in (
+        commands = [line.replace(" \\", " ...") for line in script.splitlines() if line.startswith("clusport")]
+        self.assertEqual((code, commands), (0, [f"clusport {line}" for line in (
             "group create --or-update -- '-h1'", "resource create --or-update --group='-h1' --type='Formats' --unchecked -- 'f' ...",
             "group create --or-update 'g'", "resource create --or-update --group='g' --type='ocf:heartbeat:Dummy' -- '-r'",
             "resource set --common -- '-r' ...", "resource create --or-update 's' --group 'g' --type 'Formats' ...",

@@ -4,6 +4,7 @@
 
 import ctypes
 import os
+import re
 import subprocess
 import sys
 
@@ -113,7 +114,7 @@ class Export(CliTest):
         self.assertIn("([ip1] or [ip2])", self.show("app")["depends_on_expression"])
         self.assertNotIn("depends_on_expression", self.show("ip1"))
         script = self.done("export")
-        self.assertIn(" '--odd=2' 'Odd=1'", script)
+        self.assertIn(" '--odd=2' \\\n    'Odd=1'", script)
         self.new_service().start()
         run_shell(input=script, check=True)
         self.assertEqual(self.done("export"), script)
@@ -157,12 +158,22 @@ class Export(CliTest):
         return self.done("export")
 
     def test_only_what_differs_from_the_defaults(self):
-        self.assertEqual([line for line in self.shop().splitlines() if line[0] != "#"], ["set -e #", *(f"clusport {line} #" for line in (
-            "group create --or-update 'db'", "group create --or-update 'web'", "group set 'web' 'Priority=3000'",
-            "resource create --or-update 'app' --group 'web' --type 'Generic Application' 'CommandLine=sleep 1000' 'CurrentDirectory='",
-            "resource set --common 'app' 'IsAlivePollInterval=2000'",
-            "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
-            "resource depend --or-update 'app' 'disk'", "group depend --or-update 'web' 'db'"))])
+        self.assertEqual([line for line in self.shop().splitlines() if line[0] != "#"], r"""
+set -e # a shell stops at the first error
+clusport group create --or-update 'db'
+clusport group create --or-update 'web'
+clusport group set 'web' \
+    'Priority=3000'
+clusport resource create --or-update 'app' --group 'web' --type 'Generic Application' \
+    'CommandLine=sleep 1000' \
+    'CurrentDirectory='
+clusport resource set --common 'app' \
+    'IsAlivePollInterval=2000'
+clusport resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' \
+    'fake=dummy'
+clusport resource depend --or-update 'app' 'disk'
+clusport group depend --or-update 'web' 'db'
+""".strip().splitlines())
         self.assertRegex(run("export").stderr, r"\A.*warning: .*commands.*: CommandLine of 'app'; .*\n\Z")
         self.assertEqual(run("export", "db").stderr, "")
         self.done("resource", "set", "app", "Environment=KEY=hunter2")
@@ -175,15 +186,15 @@ class Export(CliTest):
         self.assertRegex(run("export").stderr, "contains secrets: .*CommandLine of 'app'")
 
     def test_what_a_script_would_lose_is_named(self):
-        script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\n"
-        self.assertIn("ends with a carriage return", run_shell(input=script.replace("\n", "\r\n")).stderr)
+        script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\r\n"
+        self.assertIn("warning: the last argument ends with a carriage return", run_shell(input=script).stderr)
         self.after_a_set("db")
         self.assertIn("left out: the set of groups 'bases'", run("export").stderr)
 
     def test_a_run_that_broke_off_is_repeated(self):
         script = self.shop()
-        lines = script.splitlines(True)
-        for count in range(lines.index("set -e #\n") + 2, len(lines) + 1):
+        lines = re.findall(r"(?:.*\\\n)*.*\n", script)
+        for count in range(lines.index("#\n") + 1, len(lines) + 1):
             for group in "web", "db":
                 self.done("group", "delete", group, "--recursive")
             for text in "".join(lines[:count]), script:
@@ -193,7 +204,7 @@ class Export(CliTest):
 
     def test_a_second_run_resets_nothing(self):
         script = self.shop()
-        self.done("resource", "set", "app", "StopSignal=INT", "RestartThreshold=9")
+        self.done("resource", "set", "app", "StopSignal=INT", "RestartThreshold=9", "Environment=A=1")
         by_hand = self.done("export")
         self.assertRegex(run_shell(input=script.replace("sleep 1000", "sleep 1001")).stdout, r"\napp updated\napp set\ndisk unchanged\n")
         self.assertEqual(self.done("export"), by_hand.replace("sleep 1000", "sleep 1001"))
