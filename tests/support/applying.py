@@ -94,7 +94,7 @@ class Commits(Applying):
                 self.apply(0, make(old), "--dry-run")
                 # Owners and secrets change only with a line.
                 lines = [line.removeprefix("# ") for line in script.splitlines()[:-1]
-                         if line.startswith(("clusport", "nl=")) or " owners " in line]
+                         if line.startswith(("clusport", "nl=", " ")) or " owners " in line]
                 lines += explicit_absences(old, new)
                 self.apply(0, lines, "--prune")
                 self.assertEqual(self.command("export", "--", *new.groups), script)
