@@ -66,6 +66,13 @@ CONF
         echo '}'
     } >"$lab/corosync.conf"
 
+    # Stock agents reach a primary by its node's name. The machine's own names stay, unless a node has the same.
+    {
+        for ((i = 1; i <= $1; i++)); do echo "10.0.0.$i $(name_in_cluster "node$i") node$i"; done
+        [ ! -e /etc/hosts ] || awk '{ for (i = 2; i <= NF; i++) if ($i ~ /^node[0-9]+$/) $i = "" } 1' /etc/hosts
+    } >"$lab/hosts"
+    chmod 644 "$lab/hosts"
+
     # This is the oldest schema with the role "Promoted". It still accepts "Master".
     cat >"$lab/cib.xml" <<CIB
 <cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0">
