@@ -45,8 +45,8 @@ static int put_property(json_t *request, const char *field, const struct propert
 /* Returns whether the property only describes the object and cannot be set. */
 static bool is_only_shown(const struct property *p)
 {
-    static const char *const names[] = {SETTING "constraints", SETTING "id", SETTING "kind",
-                                        SETTING_ALTERED};
+    static const char *const names[] = {SETTING "constraints", SETTING "operations", SETTING "id",
+                                        SETTING "kind", SETTING_ALTERED};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (text_equal(p->name, names[i]))
             return true;

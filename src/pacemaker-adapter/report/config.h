@@ -17,6 +17,9 @@
 /* Returns a table: XML id → GString with a sentence for each constraint that applies at the state's
  * time. */
 GHashTable *config_constraints(const xmlNode *cib, const struct cluster_state *s);
+/* Returns what other tools have given to the operations of an anchor or of its member, and no
+ * property shows: "monitor: on-fail=fence; stop: timeout=10s". Returns NULL if there is nothing. */
+char *config_describe_foreign_operations(const xmlNode *primitive);
 
 /* Returns a table: XML id → GPtrArray of its location constraints, the highest score first.
  * The twin of a parking ban (cib/parking_ban.h) is listed under its rsc-pattern instead of an XML
