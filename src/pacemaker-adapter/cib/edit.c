@@ -204,7 +204,7 @@ xmlNode *cib_edit_new(struct cib_edit *e, xmlNode *parent, const char *name, con
 }
 
 /* A reference has the id of its target, so the path needs the id of the parent too. */
-void cib_edit_remove(struct cib_edit *e, const xmlNode *n)
+static void append_removal(struct cib_edit *e, const xmlNode *n)
 {
     const char *id = cib_attribute(n, "id"), *parent = cib_attribute(n->parent, "id");
     if (e->code)
@@ -221,6 +221,34 @@ void cib_edit_remove(struct cib_edit *e, const xmlNode *n)
         buffer_printf(&e->remove, "[@id='%s']", parent);
     if (buffer_printf(&e->remove, "/%s[@id='%s']", (const char *)n->name, id) < 0)
         refuse_for_memory(e);
+}
+
+static bool contains_element_id(const xmlNode *n, const char *id)
+{
+    /* The id of a reference is that of its target. */
+    bool found = cib_has(n, "id", id) && !cib_is(n, "resource_ref") && !cib_is(n, "obj_ref");
+    for (const xmlNode *child = cib_first(n, NULL); child && !found; child = cib_next(child, NULL))
+        found = contains_element_id(child, id);
+    return found;
+}
+
+/* The schema refuses an ACL's permission for an element that does not exist. Its role stays, even
+ * if it becomes empty, because users and groups refer to that. */
+static void remove_permissions_within(struct cib_edit *e, const xmlNode *n)
+{
+    CIB_FOREACH (role, cib_first(e->configuration, "acls"), "acl_role") {
+        CIB_FOREACH (permission, role, "acl_permission") {
+            const char *reference = cib_attribute(permission, "reference");
+            if (reference && contains_element_id(n, reference))
+                append_removal(e, permission);
+        }
+    }
+}
+
+void cib_edit_remove(struct cib_edit *e, const xmlNode *n)
+{
+    append_removal(e, n);
+    remove_permissions_within(e, n);
 }
 
 xmlXPathObject *cib_edit_find_removed(const struct cib_edit *e, const xmlNode *cib)

@@ -82,6 +82,7 @@ void cib_edit_attribute(struct cib_edit *e, xmlNode *n, const char *name, const 
  * refused. */
 void cib_edit_option(struct cib_edit *e, xmlNode *owner, const char *set, const char *name,
                      const char *value);
+/* Removes an element, and the permissions of ACLs that refer to it or to a part of it. */
 void cib_edit_remove(struct cib_edit *e, const xmlNode *n);
 
 #endif

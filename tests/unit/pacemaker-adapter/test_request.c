@@ -302,6 +302,24 @@ static void a_later_node_is_no_possible_owner(void **state)
     assert_string_not_equal(cluster_node_of(c, "app"), "node3");
 }
 
+static void a_resource_is_deleted_with_its_permissions(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start(c,
+                  "<resources>" DUMMY("app", OPTION("target-role", "Stopped")) DB "</resources>"
+                  "<constraints><rsc_location id='likes' rsc='app' node='node3' score='1'/></constraints>"
+                  "<acls><acl_role id='team'><acl_permission id='whole' kind='write' reference='app'/>"
+                  "<acl_permission id='part' kind='write' reference='target-role'/>"
+                  "<acl_permission id='place' kind='read' reference='likes'/></acl_role>"
+                  "<acl_role id='others'><acl_permission id='kept' kind='deny' reference='db'/></acl_role>"
+                  "<acl_target id='alice'><role id='team'/></acl_target></acls>");
+    EXPECT(ERR_SUCCESS, c, "'command':'delete','object':'app'");
+    assert_null(cluster_xml(c, "app"));
+    assert_true(cib_is(cluster_xml(c, "team"), "acl_role"));
+    assert_null(cib_first(cluster_xml(c, "team"), NULL));
+    assert_non_null(cluster_xml(c, "kept"));
+}
+
 static void a_node_is_drained_to_another(void **state)
 {
     char node[16], other[16], third[] = "node?";
@@ -474,6 +492,7 @@ int main(void)
         CLUSTER_TEST(a_pause_works_with_older_releases),
         CLUSTER_TEST(a_closed_node_still_fences),
         CLUSTER_TEST(a_later_node_is_no_possible_owner),
+        CLUSTER_TEST(a_resource_is_deleted_with_its_permissions),
         CLUSTER_TEST(a_node_is_drained_to_another),
         CLUSTER_TEST(maintenance_mode_is_switched_where_it_is_set),
         CLUSTER_TEST(a_new_group_needs_an_id_and_a_name),
