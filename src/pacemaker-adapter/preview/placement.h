@@ -36,6 +36,9 @@ struct placement {
          r++)
 
 struct placement *placement_create(const struct cluster_state *s);
+/* Gives the resources of `after` their names in `before`, if a clone was made of them or dissolved.
+ * Pacemaker does not stop a resource just because it becomes an instance. */
+void placement_keep_names(struct placement *after, const struct placement *before);
 void placement_destroy(struct placement *p); /* accepts NULL */
 /* Returns NULL if the resource is not active. */
 const struct placed_resource *placement_find(const struct placement *p, const char *name);

@@ -8,8 +8,8 @@
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
-int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
-                            const struct cluster_snapshot *real)
+int rehearsal_snapshot_report(struct cluster_snapshot *s, const xmlDoc *copy,
+                              const struct cluster_snapshot *real, json_t **ret_report)
 {
     int64_t until;
     *s = (struct cluster_snapshot){.tree = xmlDocGetRootElement(copy)};
@@ -20,9 +20,16 @@ int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
     s->external.is_quorate = real->external.is_quorate;
     s->last_primaries = json_incref(real->last_primaries);
     s->objects = objects_create();
-    /* Only a report gives the objects their ids. */
-    json_decref(report_state(s->objects, s->state, s->tree, &s->external, 0, &until));
+    *ret_report = report_state(s->objects, s->state, s->tree, &s->external, 0, &until);
     return 0;
+}
+
+/* Only a report gives the objects their ids. */
+int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
+                            const struct cluster_snapshot *real)
+{
+    json_auto_t *report = NULL;
+    return rehearsal_snapshot_report(s, copy, real, &report);
 }
 
 void rehearsal_snapshot_fini(struct cluster_snapshot *s)

@@ -11,6 +11,9 @@
  * name, from which ids are derived. Returns 0 or -errno. */
 int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
                             const struct cluster_snapshot *real);
+/* Does the same, and gives the whole report `state` of the copy. */
+int rehearsal_snapshot_report(struct cluster_snapshot *s, const xmlDoc *copy,
+                              const struct cluster_snapshot *real, json_t **ret_report);
 void rehearsal_snapshot_fini(struct cluster_snapshot *s); /* leaves it empty */
 
 /* Applies a plan to a copy of its CIB: simulates the plan's programs, then applies its edit.

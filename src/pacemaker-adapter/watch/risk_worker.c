@@ -79,9 +79,16 @@ static void write_worker_progress(unsigned done, unsigned total)
     dprintf(adapter_fd, "%u %u\n", done, total);
 }
 
-static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *snapshot,
-                            const json_t *memory, const json_t *fencer_answers)
+struct forecast_task {
+    enum risk_task kind;
+    const struct cluster_snapshot *snapshot;
+    const json_t *memory, *fencer_answers;
+};
+
+static json_t *compute_forecast_task(const void *forecast_task)
 {
+    const struct forecast_task *task = forecast_task;
+    const struct cluster_snapshot *snapshot = task->snapshot;
     struct votes votes;
     const bool has_votes = corosync_read_votes(&snapshot->external, &votes);
     g_autofree char *fingerprint = has_votes ? votes_fingerprint(&votes) : NULL;
@@ -89,13 +96,13 @@ static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *
     const bool is_costly = risk_is_costly(snapshot->state);
     const struct risk_question q = {.snapshot = snapshot,
                                     .votes = has_votes ? &votes : NULL,
-                                    .memory = memory,
-                                    .fencer_answers = fencer_answers,
+                                    .memory = task->memory,
+                                    .fencer_answers = task->fencer_answers,
                                     .editor = forecast_find_editor(),
                                     .progress = is_costly ? write_worker_progress : NULL,
                                     .schedule = is_costly ? schedule_and_rest : schedule_at_once};
     return json_must(json_pack("{s:s*, s:b, s:o*}", "votes", fingerprint, "must_poll", must_poll,
-                               "forecast", task == RISK_ASSESS ? risk_assess(&q) : NULL));
+                               "forecast", task->kind == RISK_ASSESS ? risk_assess(&q) : NULL));
 }
 
 /* Pacemaker and the service must see the end of the adapter's connections, so this process holds
@@ -118,8 +125,7 @@ static void on_worker_alarm(int)
     kill(0, SIGKILL);
 }
 
-static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, const json_t *fencer_answers, int fd)
+static _Noreturn void run_forked_task(risk_worker_work *work, const void *task, int fd)
 {
     if (setpgid(0, 0) < 0)
         _exit(1);
@@ -132,7 +138,7 @@ static _Noreturn void run_forked_task(enum risk_task task, const struct cluster_
     keep_only_descriptor(fd);
     adapter_fd = fd;
     FILE *out = fdopen(fd, "w");
-    const json_t *result = compute_task(task, snapshot, memory, fencer_answers);
+    const json_t *result = work(task);
     _exit(!out || json_dumpf(result, out, JSON_COMPACT) < 0 || fflush(out) != 0);
 }
 
@@ -177,7 +183,8 @@ static gboolean on_worker_output(int fd, GIOCondition, void *worker)
     const ssize_t n = read(fd, buffer, sizeof(buffer));
     if (n > 0)
         g_string_append_len(w->received, buffer, n);
-    read_worker_progress(w);
+    if (w->progress)
+        read_worker_progress(w);
     if (n > 0 || (n < 0 && errno == EINTR))
         return G_SOURCE_CONTINUE;
     json_auto_t *result = json_loadb(w->received->str, w->received->len, 0, NULL);
@@ -187,17 +194,16 @@ static gboolean on_worker_output(int fd, GIOCondition, void *worker)
     return G_SOURCE_CONTINUE; /* risk_worker_cancel() has removed this source */
 }
 
-struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
-                                      const json_t *memory, const json_t *fencer_answers,
-                                      risk_worker_done *done, risk_worker_progress *progress,
-                                      void *context)
+static struct risk_worker *fork_risk_worker(risk_worker_work *work, const void *task,
+                                            risk_worker_done *done, risk_worker_progress *progress,
+                                            void *context)
 {
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
         return NULL;
     const pid_t pid = fork();
     if (pid == 0)
-        run_forked_task(task, snapshot, memory, fencer_answers, ends[1]);
+        run_forked_task(work, task, ends[1]);
     if (pid < 0)
         log_warning("no_forecast reason=%s", log_quote(strerror(errno)));
     close(ends[1]);
@@ -213,4 +219,19 @@ struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_
     w->source =
         g_unix_fd_add_full(G_PRIORITY_LOW, w->fd, G_IO_IN | G_IO_HUP, on_worker_output, w, NULL);
     return w;
+}
+
+struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_snapshot *snapshot,
+                                      const json_t *memory, const json_t *fencer_answers,
+                                      risk_worker_done *done, risk_worker_progress *progress,
+                                      void *context)
+{
+    const struct forecast_task whole = {task, snapshot, memory, fencer_answers};
+    return fork_risk_worker(compute_forecast_task, &whole, done, progress, context);
+}
+
+struct risk_worker *risk_worker_compute(risk_worker_work *work, risk_worker_done *done,
+                                        void *context)
+{
+    return fork_risk_worker(work, context, done, NULL, context);
 }

@@ -29,6 +29,11 @@ struct risk_worker *risk_worker_start(enum risk_task task, const struct cluster_
                                       const json_t *memory, const json_t *fencer_answers,
                                       risk_worker_done *done, risk_worker_progress *progress,
                                       void *context);
+/* Does the same for other work that needs forecasts. The process calls work(context), which has
+ * two minutes and returns the result. */
+typedef json_t *risk_worker_work(const void *context);
+struct risk_worker *risk_worker_compute(risk_worker_work *work, risk_worker_done *done,
+                                        void *context);
 /* Makes the process run at full speed, because a request waits for it. In a large cluster it
  * otherwise sleeps most of the time. */
 void risk_worker_hurry(struct risk_worker *w);
