@@ -74,14 +74,34 @@ int preview_scoped_items(struct cli *cli, const struct cli_object *o, const stru
     return verdict;
 }
 
+static DWORD set_encoded_scope(struct cli *cli, const struct cli_object *o,
+                               const struct property_arguments *a)
+{
+    const DWORD flags = a->are_common ? CLUSPORT_SET_COMMON : 0;
+    if (!o)
+        return ClusportSetProperties(cli->cluster, CLUSTER_OBJECT_TYPE_CLUSTER, NULL, flags,
+                                     a->list, a->list_size);
+    const DWORD type =
+        o->type == CLI_GROUP ? CLUSTER_OBJECT_TYPE_GROUP : CLUSTER_OBJECT_TYPE_RESOURCE;
+    return ClusportSetProperties(cli->cluster, type, o->id, flags, a->list, a->list_size);
+}
+
+static DWORD validate_private_scope(struct cli *cli, const struct cli_object *o,
+                                    const struct property_arguments *a)
+{
+    return send_control(o ? o->handle : cli->cluster,
+                        code_for_object(o, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES), a->list,
+                        a->list_size);
+}
+
 /* Returns an exit code. */
 static int send_scope(struct cli *cli, const struct cli_object *o, struct property_arguments a,
-                      DWORD resource_code, const char *failure)
+                      bool only_validates, const char *failure)
 {
     int exit_code = encode_scope(cli, o, &a);
     if (exit_code == 0) {
-        const DWORD r = send_control(o ? o->handle : cli->cluster,
-                                     code_for_object(o, resource_code), a.list, a.list_size);
+        const DWORD r =
+            only_validates ? validate_private_scope(cli, o, &a) : set_encoded_scope(cli, o, &a);
         print_request_warning(cli, r);
         if (r != ERROR_SUCCESS && r != ERROR_RESOURCE_PROPERTIES_STORED)
             exit_code = cli_fail(cli, r, "%s", failure);
@@ -98,11 +118,11 @@ static int store_scoped_items(struct cli *cli, const struct cli_object *o,
     const struct property_arguments common = items_of_scope(s, true, unsets);
     int exit_code = EXIT_DONE;
     if (own.count > 0 && common.count > 0 && !unsets)
-        exit_code = send_scope(cli, o, own, CLUSCTL_RESOURCE_VALIDATE_PRIVATE_PROPERTIES, failure);
+        exit_code = send_scope(cli, o, own, true, failure);
     if (exit_code == EXIT_DONE && common.count > 0)
-        exit_code = send_scope(cli, o, common, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES, failure);
+        exit_code = send_scope(cli, o, common, false, failure);
     if (exit_code == EXIT_DONE && (own.count > 0 || common.count == 0))
-        exit_code = send_scope(cli, o, own, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES, failure);
+        exit_code = send_scope(cli, o, own, false, failure);
     return exit_code;
 }
 
