@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: MIT
 """Incidents, outages, gaps and forecasts, built from the library's JSON replies."""
 
-# Annotations are evaluated here, because typing.get_type_hints() would look their names up in `clusport`.
+# Annotations are evaluated here, because typing.get_type_hints() would look their names up in
+# `clusport`.
 import json
 from collections.abc import Callable
 from ctypes import byref, c_void_p, sizeof, string_at
 from dataclasses import dataclass, fields
 from datetime import datetime, timezone
-from typing import Any, Optional
+from typing import Any, Optional, TypeVar
 
 from . import _api
 from ._api import lib
@@ -16,6 +17,8 @@ from ._values import check_string
 
 _LATEST_NS = 2**63 - 1
 
+_T = TypeVar("_T")
+
 
 @dataclass(frozen=True)
 class Step:
@@ -23,7 +26,9 @@ class Step:
 
     __module__ = "clusport"  # pickles hold this name
 
-    kind: str  #: "request", "notice", "fence", "fail", "stop", "start", "promote", "demote", "wait", "gap" or "record"
+    #: "request", "notice", "fence", "fail", "stop", "start", "promote", "demote", "wait", "gap" or
+    #: "record"
+    kind: str
     offset_ms: int  #: the time from the incident's beginning; negative only for the kind "record"
     duration_ms: int
     text: str
@@ -37,13 +42,16 @@ class Step:
     result: Optional[int] = None
     exit_code: Optional[int] = None
     signal: Optional[int] = None
-    awaited: Optional[str] = None  #: the resource for whose operation a step of the kind "wait" has waited
+    #: the resource for whose operation a step of the kind "wait" has waited
+    awaited: Optional[str] = None
     ongoing: bool = False  #: that wait has not ended
 
 
 @dataclass(frozen=True)
 class Incident:
-    """A period in which a group was not fully online, or changed its node. clusport-history(1) describes the fields."""
+    """A period in which a group was not fully online, or changed its node.
+
+    clusport-history(1) describes the fields."""
 
     __module__ = "clusport"
 
@@ -69,8 +77,10 @@ class Incident:
     advice: Optional[str]
     steps_left_out: int
     steps: tuple[Step, ...]
-    max_downtime_ms: Optional[int] = None  #: the most that the downtime can be; None in old stored incidents
-    supersedes: Optional[int] = None  #: the id of the incident that ended because this worse one began
+    #: the most that the downtime can be; None in old stored incidents
+    max_downtime_ms: Optional[int] = None
+    #: the id of the incident that ended because this worse one began
+    supersedes: Optional[int] = None
     estimated: bool = False  #: the downtime counts from the estimated silence of a lost node
     old_data: bool = False  #: a standby that was behind has been promoted
     migrated: bool = False  #: it was a live migration, and nothing else
@@ -100,7 +110,9 @@ class Outage:
     steps: tuple[Step, ...]
     max_downtime_ms: Optional[int] = None  #: None in old stored outages
     affected: Optional[tuple[int, ...]] = None  #: the ids of the incidents that it caused
-    account: Optional[str] = None  #: what the node's own record says: "awaited", "stopped", "cut-off", ...; None if none is expected
+    #: what the node's own record says: "awaited", "stopped", "cut-off", ...; None if none is
+    #: expected
+    account: Optional[str] = None
 
 
 @dataclass(frozen=True)
@@ -145,7 +157,8 @@ class GroupForecast:
     summary: str
     would_stop: tuple[str, ...]  #: groups on other nodes that the same loss would stop
     reasons: tuple[Obstacle, ...]
-    outcome: Optional[str] = None  #: "moves", "continues", "unknown", "old-data", "stays-down" or "down": see clusport-check(1)
+    #: "moves", "continues", "unknown", "old-data", "stays-down" or "down": see clusport-check(1)
+    outcome: Optional[str] = None
 
 
 @dataclass(frozen=True)
@@ -157,7 +170,8 @@ class GroupHealth:
     name: str
     id: str
     health: str  #: "whole", "degraded", "down", "offline" or "unknown": see clusport-status(1)
-    blocked_by: Optional[str] = None  #: on a single machine, the failed group, or the group of the offline disk, that it waits for
+    #: on a single machine, the failed group, or the group of the offline disk, that it waits for
+    blocked_by: Optional[str] = None
 
 
 @dataclass(frozen=True)
@@ -178,74 +192,88 @@ class Forecast:
         """Whether the answer is current, and no group is at risk or down."""
         if self.single_machine and any(group.health == "down" for group in self.health):
             return False  # there `groups` has only those that run
-        return self.state == "current" and not any(group.at_risk or group.outcome == "down" for group in self.groups)
+        if any(group.at_risk or group.outcome == "down" for group in self.groups):
+            return False
+        return self.state == "current"
 
 
-def _ask(call: Callable[[Any], int], what: str) -> Any:
+def ask_for_json(what: str, function: Callable[..., int], *arguments: object) -> Any:
+    """Calls a function of the library whose last parameter receives JSON."""
     answer = c_void_p()
-    check_code(call(byref(answer)), what)
+    check_code(function(*arguments, byref(answer)), what)
     try:
         return json.loads(string_at(answer))
     finally:
         lib.LocalFree(answer)
 
 
-def _known(kind: Any, given: dict[str, Any], **converted: Any) -> dict[str, Any]:
-    """Returns the arguments for a dataclass, without the fields that a later release has added."""
-    return {**{field.name: given[field.name] for field in fields(kind) if field.name in given}, **converted}
+def from_json(kind: type[_T], given: dict[str, Any], **converted: Any) -> _T:
+    """Creates an object of a dataclass, without the fields that a later release has added."""
+    dataclass: Any = kind
+    names = {field.name for field in fields(dataclass)}
+    arguments = {name: value for name, value in given.items() if name in names}
+    return kind(**{**arguments, **converted})
 
 
-def _time(text: Optional[str]) -> Optional[datetime]:
+def parse_time(text: Optional[str]) -> Optional[datetime]:
     if not text:
         return None
     seconds, _, fraction = text.rstrip("Z").partition(".")
-    return datetime.fromisoformat(seconds).replace(microsecond=int(fraction[:6].ljust(6, "0")), tzinfo=timezone.utc)
+    microsecond = int(fraction[:6].ljust(6, "0"))
+    return datetime.fromisoformat(seconds).replace(microsecond=microsecond, tzinfo=timezone.utc)
 
 
 def _nanoseconds(limit: Optional[datetime]) -> int:
     """Returns a limit for the filter, where 0 means none."""
-    return min(max(round(limit.timestamp() * 1e6) * 1000, 1), _LATEST_NS) if limit else 0
+    if not limit:
+        return 0
+    nanoseconds = round(limit.timestamp() * 1e6) * 1000
+    return min(max(nanoseconds, 1), _LATEST_NS)
 
 
 def _period(given: dict[str, Any]) -> dict[str, Any]:
-    return {"began": _time(given["began"]), "ended": _time(given["ended"])}
+    return {"began": parse_time(given["began"]), "ended": parse_time(given["ended"])}
 
 
 def _steps(given: dict[str, Any]) -> tuple[Step, ...]:
-    return tuple(Step(**_known(Step, step)) for step in given["steps"])
+    return tuple(from_json(Step, step) for step in given["steps"])
 
 
 def _incident(given: dict[str, Any]) -> Incident:
-    return Incident(**_known(Incident, given, **_period(given), from_node=given["from"], to_node=given["to"], steps=_steps(given)))
+    return from_json(Incident, given, **_period(given), steps=_steps(given),
+                     from_node=given["from"], to_node=given["to"])
 
 
 def _outage(given: dict[str, Any]) -> Outage:
-    return Outage(**_known(Outage, given, **_period(given), steps=_steps(given),
-                           affected=tuple(given["affected"]) if "affected" in given else None))
+    affected = tuple(given["affected"]) if "affected" in given else None
+    return from_json(Outage, given, **_period(given), steps=_steps(given), affected=affected)
 
 
 def _obstacles(given: list[dict[str, Any]]) -> tuple[Obstacle, ...]:
-    return tuple(Obstacle(**_known(Obstacle, each, time=_time(each.get("time")))) for each in given)
+    return tuple(from_json(Obstacle, each, time=parse_time(each.get("time"))) for each in given)
 
 
 def _group_forecast(given: dict[str, Any]) -> GroupForecast:
-    return GroupForecast(**_known(GroupForecast, given, would_stop=tuple(given["would_stop"]),
-                                  reasons=_obstacles(given["reasons"])))
+    return from_json(GroupForecast, given, would_stop=tuple(given["would_stop"]),
+                     reasons=_obstacles(given["reasons"]))
 
 
-def _ask_history(cluster: int, flags: int, name: Optional[str], since: Optional[datetime], until: Optional[datetime]) -> Any:
+def _ask_history(cluster: int, flags: int, name: Optional[str], since: Optional[datetime],
+                 until: Optional[datetime]) -> Any:
     check_string(name or "")
     wanted = _api.IncidentFilter(size=sizeof(_api.IncidentFilter), flags=flags, name=name,
                                  since=_nanoseconds(since), until=_nanoseconds(until))
-    return _ask(lambda place: int(lib.ClusportGetIncidents(cluster, byref(wanted), place)), "cannot read the history")
+    return ask_for_json("cannot read the history", lib.ClusportGetIncidents, cluster, byref(wanted))
 
 
 def read_incidents(cluster: int, name: Optional[str], since: Optional[datetime],
                    until: Optional[datetime]) -> list[Incident]:
-    return [_incident(each) for each in _ask_history(cluster, _api.INCIDENTS_STEPS, name, since, until)["incidents"]]
+    answer = _ask_history(cluster, _api.INCIDENTS_STEPS, name, since, until)
+    return [_incident(each) for each in answer["incidents"]]
 
 
-def read_outages(cluster: int, name: Optional[str], since: Optional[datetime], until: Optional[datetime]) -> list[Outage]:
+def read_outages(cluster: int, name: Optional[str], since: Optional[datetime],
+                 until: Optional[datetime]) -> list[Outage]:
     answer = _ask_history(cluster, _api.INCIDENTS_STEPS | _api.INCIDENTS_NODES, name, since, until)
     return [_outage(each) for each in answer["incidents"]]
 
@@ -253,12 +281,14 @@ def read_outages(cluster: int, name: Optional[str], since: Optional[datetime], u
 def read_gaps(cluster: int, since: Optional[datetime], until: Optional[datetime]) -> list[Gap]:
     """Every answer has the gaps. That with the outages is the shorter one."""
     answer = _ask_history(cluster, _api.INCIDENTS_NODES, None, since, until)
-    return [Gap(**_known(Gap, each, **_period(each))) for each in answer["gaps"]]
+    return [from_json(Gap, each, **_period(each)) for each in answer["gaps"]]
 
 
 def read_forecast(cluster: int, timeout: float) -> Forecast:
-    ms = int(min(max(timeout * 1000, 0), _api.INFINITE))
-    answer = _ask(lambda place: int(lib.ClusportGetForecast(cluster, ms, place)), "cannot get the failover forecast")
-    return Forecast(**_known(Forecast, answer, groups=tuple(map(_group_forecast, answer["groups"])),
-                             warnings=_obstacles(answer["warnings"]),
-                             health=tuple(GroupHealth(**_known(GroupHealth, each)) for each in answer.get("health", ()))))
+    milliseconds = int(min(max(timeout * 1000, 0), _api.INFINITE))
+    answer = ask_for_json("cannot get the failover forecast", lib.ClusportGetForecast, cluster,
+                          milliseconds)
+    groups = tuple(map(_group_forecast, answer["groups"]))
+    health = tuple(from_json(GroupHealth, each) for each in answer.get("health", ()))
+    return from_json(Forecast, answer, groups=groups, health=health,
+                     warnings=_obstacles(answer["warnings"]))

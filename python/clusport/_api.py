@@ -18,13 +18,17 @@ INFINITE = 0xFFFFFFFF
 
 ERROR_FILE_NOT_FOUND = 2
 ERROR_INVALID_HANDLE = 6
+ERROR_INVALID_DATA = 13
 ERROR_INVALID_PARAMETER = 87
 ERROR_MORE_DATA = 234
 WAIT_TIMEOUT = 258
 ERROR_NO_MORE_ITEMS = 259
 ERROR_IO_PENDING = 997
+ERROR_KEY_DELETED = 1018
+ERROR_NOT_FOUND = 1168
 RPC_S_SERVER_UNAVAILABLE = 1722
 ERROR_RESOURCE_PROPERTIES_STORED = 5024
+ERROR_CLUSTER_INCOMPATIBLE_VERSIONS = 5075
 ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND = 5078
 ERROR_CLUSTER_RESOURCE_LOCKED_STATUS = 5960
 # The object does not exist, or was deleted while its handle was open.
@@ -34,14 +38,14 @@ KEY_ALL_ACCESS = 0xF003F
 KEY_READ = 0x20019
 
 # Control codes for resources; those for groups are the same functions of another object.
-SET_COMMON, COMMON_FORMATS = 0x140005E, 0x1000065
-SET_PRIVATE, PRIVATE_FORMATS = 0x1400086, 0x100008D
+COMMON_FORMATS, PRIVATE_FORMATS = 0x1000065, 0x100008D
 GROUP_CODE = 0x2000000
 TYPE_PRIVATE_FORMATS = 0x2000091
 ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005}
 
 GOAL_ONLINE, GOAL_OFFLINE, GOAL_STATE = 1, 2, 3
-REQUEST_MOVE = 3
+REQUEST_MOVE, REQUEST_DRAIN = 3, 6
+SET_COMMON, SET_ONLY_DECLARED = 1, 2
 
 FORMAT_COLUMNS = 4
 
@@ -71,7 +75,7 @@ class Query(ctypes.Structure):
 
 class Objects(ctypes.Structure):
     _fields_ = [("size", DWORD), ("quorate", c_int), ("revision", c_uint64), ("count", DWORD), ("counts", DWORD * 15),
-                ("parts", c_void_p), ("texts", c_void_p), ("texts_size", c_size_t),
+                ("parts", POINTER(c_char_p)), ("texts", c_void_p), ("texts_size", c_size_t),
                 ("stale", ctypes.c_char * 32)]
 
 
@@ -146,14 +150,17 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusterNodeControl": (DWORD, *_control),
     "CreateClusterGroup": (c_void_p, c_void_p, c_wchar_p),
     "DeleteClusterGroup": (DWORD, c_void_p),
+    "SetClusterGroupName": (DWORD, c_void_p, c_wchar_p),
     "OnlineClusterGroup": (DWORD, c_void_p, c_void_p),
     "OfflineClusterGroup": (DWORD, c_void_p),
     "MoveClusterGroup": (DWORD, c_void_p, c_void_p),
     "ClusterGroupControl": (DWORD, *_control),
     "ClusportCreateResource": (DWORD, c_void_p, c_wchar_p, c_wchar_p, c_void_p, DWORD, c_void_p, DWORD),
+    "ClusportSetProperties": (DWORD, c_void_p, DWORD, c_char_p, DWORD, c_char_p, DWORD),
     "ClusportReconfigure": (DWORD, c_void_p, POINTER(Parameters), DWORD),
     "ClusterResourceTypeControl": (DWORD, c_void_p, c_wchar_p, *_control[1:]),
     "DeleteClusterResource": (DWORD, c_void_p),
+    "SetClusterResourceName": (DWORD, c_void_p, c_wchar_p),
     "OnlineClusterResource": (DWORD, c_void_p),
     "OfflineClusterResource": (DWORD, c_void_p),
     "FailClusterResource": (DWORD, c_void_p),
@@ -173,7 +180,7 @@ def _with_checked_strings(function: Callable[..., Any]) -> Callable[..., Any]:
     @functools.wraps(function, assigned=("__name__", "restype", "argtypes"))
     def call(*arguments: object) -> Any:
         for argument in arguments:
-            if isinstance(argument, str):
+            if isinstance(argument, str) and "\0" in argument:
                 check_string(argument)
         return function(*arguments)
     return call

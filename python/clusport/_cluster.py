@@ -8,14 +8,12 @@ import threading
 import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from ctypes import byref, c_void_p, create_string_buffer
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from itertools import islice
 from typing import Optional, Union
 
-from . import _api, _reading, _values
+from . import _api, _reading, _registry, _values
 from ._answers import Forecast, Gap, Incident, Outage, read_forecast, read_gaps, read_incidents, read_outages
 from ._api import lib
 from ._errors import Error, check_code, check_handle
@@ -75,6 +73,7 @@ class Cluster:
     def __init__(self, socket: Optional[str] = None, *, name: Optional[str] = None) -> None:
         self._handle = 0
         self._reason: Optional[str] = None
+        self._writer = _registry.Writer()
         if name and socket is not None:
             raise ValueError("give the name of a cluster or a socket, not both")
         _values.check_string(socket or "")
@@ -105,6 +104,7 @@ class Cluster:
         """Closes the cluster. Its objects become unusable, but a Watch continues."""
         handle, self._handle = self._handle, 0
         if handle:
+            self._writer.close()
             lib.CloseCluster(handle)
 
     def __enter__(self) -> Cluster:
@@ -120,10 +120,12 @@ class Cluster:
     def status(self) -> Status:
         """Returns the state of all nodes, groups and resources, and the problems."""
         answer = read(self._handle, ["cluster", "node", "group", "resource"], INFO)
-        found = iter(answer.infos())
-        cluster, nodes, groups, resources = (tuple(islice(found, count)) for count in answer.counts.values())
-        status = Status(cluster=cluster[0].name if cluster else "", revision=answer.revision, quorate=answer.quorate,
-                        nodes=nodes, groups=groups, resources=resources)
+        # The cluster comes first. Its name alone does not justify a whole column.
+        name = answer.objects.parts[0].decode() if answer.of_kind("cluster", Info) else ""
+        status = Status(cluster=name, revision=answer.objects.revision,
+                        quorate=bool(answer.objects.quorate), nodes=answer.of_kind("node", Info),
+                        groups=answer.of_kind("group", Info),
+                        resources=answer.of_kind("resource", Info))
         # As fields these would change astuple() and ==.
         vars(status).update(_options=self._options, stale_reason=answer.stale)
         return status
@@ -198,11 +200,9 @@ class Cluster:
         parts = (_api.Parameters * len(changes))()
         for part, (name, properties) in zip(parts, changes.items()):
             resource = Resource(self, name)
-            type, = resource._read(_reading.REAL_TYPE).texts
+            type, = resource._read(_reading.REAL_TYPE)["real_type"]
             warn_of_unknown_properties(self._handle, type, properties, lambda: resource.properties)
-            with resource._opened() as handle:
-                formats = _values.read_formats(resource._control(handle, _api.PRIVATE_FORMATS))
-            data = _values.write_properties(properties, formats)
+            data = resource._encode(properties, _api.PRIVATE_FORMATS)
             part.resource, part.list, part.list_size = name.encode(), data, len(data)
         check_code(lib.ClusportReconfigure(self._handle, parts, len(parts)), "cannot reconfigure")
         _api.log_warning("reconfigure")
@@ -239,39 +239,20 @@ class Cluster:
 
     @contextmanager
     def _key(self, path: str, create: bool = False) -> Iterator[int]:
-        what = f"cannot open the registry key '{path}'"
-        root = check_handle(lib.GetClusterKey(self._handle, _api.KEY_ALL_ACCESS if create else _api.KEY_READ), what)
-        key = c_void_p()
+        key = _registry.open_key(self._handle, path, create)
         try:
-            if create:
-                code = lib.ClusterRegCreateKey(root, path, 0, _api.KEY_ALL_ACCESS, None, byref(key), None)
-            else:
-                code = lib.ClusterRegOpenKey(root, path, _api.KEY_READ, byref(key))
-            check_code(code, what)
-        finally:
-            lib.ClusterRegCloseKey(root)
-        try:
-            yield int(key.value or 0)
+            yield key
         finally:
             lib.ClusterRegCloseKey(key)
 
     def get_value(self, key: str, name: str) -> Value:
         """Returns a value of the cluster's registry, or raises NotFound. Keys are paths like "Software\\\\Mine"."""
-        kind, size = _api.DWORD(), _api.DWORD(4096)
         with self._key(key) as handle:
-            while True:
-                data = create_string_buffer(size.value)
-                code = lib.ClusterRegQueryValue(handle, name, byref(kind), data, byref(size))
-                if code != _api.ERROR_MORE_DATA:
-                    check_code(code, f"cannot read the value '{name}'")
-                    return _values.read_registry(kind.value, data.raw[:size.value])
+            return _registry.read_value(handle, name)
 
     def set_value(self, key: str, name: str, value: Value) -> None:
         """Sets a value of the registry, and creates its key if necessary."""
-        _values.check_string(name)  # before the key is created
-        kind, data = _values.write_registry(value)
-        with self._key(key, create=True) as handle:
-            check_code(lib.ClusterRegSetValue(handle, name, kind, data, len(data)), f"cannot set the value '{name}'")
+        self._writer.write(self._handle, key, name, value)
 
 
 def watch(filter: str = "*", *, objects: GivenObjects = None, groups: Names = None, types: Names = None,

@@ -1,25 +1,26 @@
 # SPDX-License-Identifier: MIT
 """Events. Each is a row of a table that the library has written."""
 
-# Annotations are evaluated here, because typing.get_type_hints(Event) would look their names up in `clusport`.
+# Annotations are evaluated here, because typing.get_type_hints(Event) would look their names up in
+# `clusport`.
 import json
-from collections import defaultdict, deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from ctypes import byref
-from dataclasses import MISSING, dataclass, field, fields
+from dataclasses import dataclass, fields
 from datetime import datetime, timezone
-from itertools import repeat
-from typing import TYPE_CHECKING, Any, Literal, Optional, Union
+from typing import Any, Literal, Optional, Union
 
 from . import _api
 from ._api import lib
 from ._errors import printable
 from ._position import Position
+from ._rows import Row, make_rows, with_columns
 from ._values import Value
 from ._words import Kind
 
 # The values of these kinds are facts for programs, which the event's detail describes for people.
-_REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
+_REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced",
+            "node.fencing-failed"}
 
 Change = Union[None, Value, dict[str, Value]]
 
@@ -38,19 +39,28 @@ class Failure:
     signal: Optional[int] = None  #: the signal that has ended the application
 
 
+def make_failure(facts: Optional[Mapping[str, Any]]) -> Optional[Failure]:
+    if not facts:
+        return None
+    known: dict[str, Any] = {each.name: facts.get(each.name) for each in fields(Failure)}
+    return Failure(**known)
+
+
+@with_columns
 @dataclass(frozen=True)
-class Event:
+class Event(Row):
     """A change in the cluster; `clusport watch` and clusport-events(7) show the same.
 
-    An event without a revision is about the reader itself. "port.lost" is the most important of them: the changes
-    whose revisions are in `lost` are no longer stored. If `lost` is empty, the cluster's state was replaced, as by a restore.
-    Read the state again after either.
+    An event without a revision is about the watch itself. "port.lost" is the most important of
+    them: the changes whose revisions are in `lost` are no longer stored. If `lost` is empty, the
+    cluster's state was replaced, as by a restore. Read the state again after either.
 
     The filter "port.*" adds "port.current" and "port.stale", which say whether the events so far
     show the cluster's present state. The reason for "port.stale" is in `new`.
     """
 
-    __module__ = "clusport"  # pickles hold this name
+    __module__ = "clusport"
+    __slots__ = ()
 
     kind: Kind  #: "resource.state", ...: see kinds()
     name: str  #: the object's name after the change, or the path of a registry key
@@ -62,7 +72,8 @@ class Event:
     new: Change
     revision: int  #: 0 if the event has none; to resume a watch, use a position
     time: Optional[datetime]  #: UTC; None for an initial event
-    reason: str  #: "request", "failure", "failover", "dependency", "admin" or "engine"; a restart is "failover" too
+    #: "request", "failure", "failover", "dependency", "admin" or "engine"; a restart is "failover"
+    reason: str
     detail: str  #: a sentence on the cause of the state and on what happens next, or ""
     program: str  #: the program or remote user that requested the change
     initial: bool  #: the event is no change, but the state at the beginning of the watch
@@ -70,70 +81,56 @@ class Event:
     uid: Optional[int] = None  #: the local user who requested the change; None for other changes
     cluster: str = ""  #: the name of the cluster
     failure: Optional[Failure] = None  #: for a resource that is Failed now, unless that is unknown
-    selection: Literal["", "entered", "left"] = ""  #: a rename or move has taken the object into the selection, or out of it
+    #: a rename or move has taken the object into the selection, or out of it
+    selection: Literal["", "entered", "left"] = ""
     turn: int = 0  #: grows with each takeover of `once_per_cluster`; 0 for "port.stale"
-    belated: bool = False  #: an interruption that was found afterwards; the events of the present state follow
+    #: an interruption that was found afterwards; the events of the present state follow
+    belated: bool = False
 
-    # The fields are properties that read this row: see _define_field().
-    __slots__ = "_table", "_row", "__weakref__"
-    if TYPE_CHECKING:
-        _table: Any = field(init=False)
-        _row: int = field(init=False)
-
-    def __getstate__(self) -> dict[str, Any]:
-        return {each.name: getattr(self, each.name) for each in fields(self)}
-
-    def __setstate__(self, state: dict[str, Any]) -> None:
-        defaults = {each.name: each.default for each in fields(self) if each.default is not MISSING}
-        for name, value in {**defaults, **state}.items():
-            object.__setattr__(self, name, value)
-
-    if not TYPE_CHECKING:
-        __dict__ = property(__getstate__)  # for vars()
+    def _describe_change(self) -> str:
+        if self.lost:
+            return f"changes {self.lost[0]} to {self.lost[-1]} were lost"
+        if self.kind == "port.lost":
+            return "the cluster's state was replaced"
+        if self.kind in _REPORTS:
+            return ""
+        return " → ".join(str(value) for value in (self.old, self.new) if value not in (None, ""))
 
     def __str__(self) -> str:
         clock = self.time.astimezone().strftime("%H:%M:%S") if self.time else "-"
-        change = " → ".join(str(value) for value in (self.old, self.new) if value not in (None, ""))
-        if self.kind in _REPORTS:
-            change = ""
-        if self.lost:
-            change = f"changes {self.lost[0]} to {self.lost[-1]} were lost"
-        elif self.kind == "port.lost":
-            change = "the cluster's state was replaced"
-        text = " ".join(part for part in (clock, self.kind, self.name) if part) + (f": {change}" if change else "")
-        text += f" ({self.detail})" if self.detail else ""
-        return printable(text + (f" [{self.selection}]" if self.selection else ""))
+        text = " ".join(part for part in (clock, self.kind, self.name) if part)
+        if change := self._describe_change():
+            text += f": {change}"
+        if self.detail:
+            text += f" ({self.detail})"
+        if self.selection:
+            text += f" [{self.selection}]"
+        return printable(text)
 
 
-_set_table, _set_row = vars(Event)["_table"].__set__, vars(Event)["_row"].__set__
-_COLUMNS = {each.name: index for index, each in enumerate(fields(Event))}  # the library has this order
+def _to_time(nanoseconds: Optional[int]) -> Optional[datetime]:
+    if nanoseconds is None:
+        return None
+    return datetime.fromtimestamp(nanoseconds / 1e9, timezone.utc)
 
 
-def _define_field(name: str) -> None:
-    def get(event: Event) -> Any:
-        return event._table[name][event._row]
-
-    def initialize(event: Event, value: Any) -> None:
-        """Serves the constructor, whose event has a table of its own."""
-        if not hasattr(event, "_table"):
-            _set_table(event, defaultdict(lambda: [None]))
-            _set_row(event, 0)
-        event._table[name][event._row] = value
-
-    setattr(Event, name, property(get, initialize, doc=f"The event's {name}."))
+def _to_range(ends: Optional[list[int]]) -> range:
+    return range(ends[0], ends[1] + 1) if ends else range(0)
 
 
-for _name in _COLUMNS:
-    _define_field(_name)
+def _to_bytes(value: dict[str, Any]) -> object:
+    """The library writes bytes as an object whose only key is a NUL."""
+    return bytes.fromhex(value["\0"]) if "\0" in value else value
 
+
+# The library writes a line of JSON for each field, in this order.
+_LINES = {each.name: index for index, each in enumerate(fields(Event))}
+_LINES["time_ns"] = _LINES["time"]
+_CONVERSIONS: dict[str, Callable[[Any], Any]] = {
+    "time": _to_time, "lost": _to_range, "failure": make_failure}
 _BYTES_KEY = '{"\\u0000":'
 _parse = json.JSONDecoder().raw_decode
-_parse_with_bytes = json.JSONDecoder(object_hook=lambda o: bytes.fromhex(o["\0"]) if "\0" in o else o).raw_decode
-_CONVERSIONS: dict[str, Callable[[Any], Any]] = {
-    "time": lambda ns: None if ns is None else datetime.fromtimestamp(ns / 1e9, timezone.utc),
-    "lost": lambda ends: range(ends[0], ends[1] + 1) if ends else range(0),
-    "failure": lambda facts: facts and Failure(**{each.name: facts.get(each.name) for each in fields(Failure)}),
-}
+_parse_with_bytes = json.JSONDecoder(object_hook=_to_bytes).raw_decode
 
 
 class Table(dict[str, list[Any]]):
@@ -143,27 +140,21 @@ class Table(dict[str, list[Any]]):
     __slots__ = "_lines", "_count", "end", "is_notice"
 
     def __init__(self, data: bytes, count: int, end: Optional[Position]) -> None:
-        self._lines, self._count = data.split(b"\n"), count
+        self._lines = data.split(b"\n")
+        self._count = count
         self.end = end  # the position after the last event
         self.is_notice = data.startswith(b'["port.')
 
     def __missing__(self, name: str) -> list[Any]:
-        line = self._lines[_COLUMNS["time" if name == "time_ns" else name]].decode()
-        cells = (_parse_with_bytes if _BYTES_KEY in line else _parse)(line)[0]
-        return self.setdefault(name, list(map(_CONVERSIONS[name], cells)) if name in _CONVERSIONS else cells)
+        line = self._lines[_LINES[name]].decode()
+        parse = _parse_with_bytes if _BYTES_KEY in line else _parse
+        cells = parse(line)[0]
+        if name in _CONVERSIONS:
+            cells = list(map(_CONVERSIONS[name], cells))
+        return self.setdefault(name, cells)
 
     def events(self) -> list[Event]:
-        """The loops are those of map(), which are faster than Python's but slow to start."""
-        create: Callable[[Any], Event] = object.__new__
-        if self._count == 1:
-            event = create(Event)
-            _set_table(event, self)
-            _set_row(event, 0)
-            return [event]
-        events = list(map(create, repeat(Event, self._count)))
-        deque(map(_set_table, events, repeat(self)), maxlen=0)
-        deque(map(_set_row, events, range(self._count)), maxlen=0)
-        return events
+        return make_rows(Event, self, 0, self._count)
 
 
 def position_after(event: Event) -> Optional[Position]:
@@ -171,7 +162,9 @@ def position_after(event: Event) -> Optional[Position]:
     table: Table = event._table
     if event._row == table._count - 1:
         return table.end
-    return None if event.initial or not table.end else Position(event.revision, table.end.history, table["time_ns"][event._row])
+    if event.initial or not table.end:
+        return None
+    return Position(event.revision, table.end.history, table["time_ns"][event._row])
 
 
 def kinds() -> list[str]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Optional
 
-from ._answers import _known, _time
+from ._answers import from_json, parse_time
 from ._errors import Error
 
 
@@ -70,14 +70,14 @@ class Problem:
 
 
 def _condition(given: dict[str, Any]) -> Condition:
-    return Condition(**_known(Condition, given, since=_time(given["since"])))
+    return from_json(Condition, given, since=parse_time(given["since"]))
 
 
 def _problem(given: dict[str, Any]) -> Problem:
-    affects = tuple(Affected(**_known(Affected, each)) for each in given["affects"])
+    affects = tuple(from_json(Affected, each) for each in given["affects"])
     conditions = tuple(map(_condition, given.get("conditions", ())))
-    return Problem(**_known(Problem, given, since=_time(given["since"]), affects=affects,
-                            incidents=tuple(given["incidents"]), conditions=conditions))
+    return from_json(Problem, given, since=parse_time(given["since"]), affects=affects,
+                     incidents=tuple(given["incidents"]), conditions=conditions)
 
 
 def read_problems(options: Sequence[str]) -> tuple[Problem, ...]:

@@ -2,105 +2,175 @@
 """Reads many objects, or one, in one call."""
 
 # Annotations are evaluated here, as in _answers.
-from collections.abc import Iterator, Sequence
-from ctypes import POINTER, byref, sizeof, string_at
+from collections.abc import Callable, Sequence
+from ctypes import POINTER, byref, c_void_p, cast, sizeof, string_at
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, Optional, TypeVar
 
 from . import _api, _values
 from ._api import lib
 from ._errors import Error, check_code
+from ._events import make_failure
+from ._rows import Row, column, make_rows, with_columns
 from ._selection import WRONG_SELECTION
 from ._values import Value
 from ._words import State
 
-TYPES = {"cluster": 1, "group": 2, "resource": 3, "node": 7}  # CLUSTER_OBJECT_TYPE
+TYPES = {"cluster": 1, "node": 7, "group": 2, "resource": 3}  # CLUSTER_OBJECT_TYPE; answers' order
 
-# These are values of CLUSPORT_PART. A part that is a list ends with an empty text.
-NAME, ID, REAL_TYPE, TO_ONLINE = 1, 2, 8, 14
-COMMON, PRIVATE = 35, 37
-INFO = (1, 2, 3, 4, 5, 6, 7)  # in the order of Info's fields
+# These are values of CLUSPORT_PART.
+NAME, REAL_TYPE, TO_ONLINE, ROLE = 1, 8, 14, 18
+COMMON, PRIVATE, FAILURE = 35, 37, 42
+INFO = (1, 2, 3, 4, 5, 6, 7)
+_PARTS = {"name": NAME, "id": 2, "state": 3, "owner": 4, "group": 5, "type": 6, "detail": 7,
+          "real_type": REAL_TYPE, "to_online": TO_ONLINE, "role": ROLE,
+          "common": COMMON, "properties": PRIVATE, "failure": FAILURE}  # by the column's name
+_LISTS: dict[int, Callable[[dict[str, Value]], object]] = {
+    COMMON: dict, PRIVATE: dict, FAILURE: make_failure}  # these convert a part's properties
 
 
+@with_columns
 @dataclass(frozen=True)
-class Info:
+class Info(Row):
     """The state of a group, resource or node."""
 
     __module__ = "clusport"  # pickles hold this name
+    __slots__ = ()
 
     name: str
     id: str
-    state: State  #: "Online", "Offline", "Failed", ...; a node's is "Up", "Down", "Paused" or "Joining"
+    #: "Online", "Offline", "Failed", ...; a node's is "Up", "Down", "Paused" or "Joining"
+    state: State
     owner: str  #: the node that hosts the object; "" for a node
     group: str  #: the name of a resource's group
     type: str  #: a resource's type
     detail: str  #: a sentence on the cause of the state and on what happens next, or ""
     stale: bool = False  #: the state may be only the last known one
-    #: why, as in the event "port.stale". It is no field, so tuples and comparisons lack it
-    stale_reason = ""
+
+    if TYPE_CHECKING:
+        @property
+        def stale_reason(self) -> str: ...
+    else:
+        #: why, as in the event "port.stale". It is no field, so tuples and comparisons lack it
+        stale_reason = column("stale_reason")
+
+    def __getstate__(self) -> dict[str, Any]:
+        state = super().__getstate__()
+        return {**state, "stale_reason": self.stale_reason} if self.stale_reason else state
 
 
+@with_columns
 @dataclass(frozen=True)
 class Selected(Info):
     """The state of an object, and its private properties at the same revision."""
 
     __module__ = "clusport"
+    __slots__ = ()
 
     properties: dict[str, Value] = field(default_factory=dict, hash=False)
 
 
-class _Unfrozen:
-    """An object becomes an Info when it has its fields."""
+_I = TypeVar("_I", bound=Info)
 
 
-class Answer(NamedTuple):
-    texts: list[str]  # the parts of each object in turn
-    counts: dict[str, int]
-    revision: int
-    quorate: bool
-    stale: str  # the reason
+class _Block:
+    """Owns an answer of the library. Its strings are read where they are."""
+
+    __slots__ = "_pointer", "_free", "objects", "_width"
+
+    def __init__(self, pointer: Any, width: int) -> None:
+        self._pointer = pointer
+        self._free = lib.LocalFree  # at the interpreter's exit, `lib` may be gone first
+        self.objects = pointer.contents
+        self._width = width  # the number of parts of an object
+
+    def __del__(self) -> None:
+        self._free(self._pointer)
+
+    def read_strings(self, place: int) -> list[str]:
+        """Returns one part of each object. Decoding them together saves a call for each."""
+        count = self.objects.count
+        strings = self.objects.parts[place:count * self._width:self._width]
+        return b"\0".join(strings).decode().split("\0") if count else []
+
+    def read_list(self, row: int, place: int) -> list[str]:
+        """Returns the strings of a part that is a list. It ends where the next part begins."""
+        objects, at = self.objects, row * self._width + place
+        addresses: Any = cast(objects.parts, POINTER(c_void_p))
+        is_last = at + 1 == objects.count * self._width
+        end = objects.texts + objects.texts_size if is_last else addresses[at + 1]
+        return string_at(addresses[at], end - addresses[at]).decode().split("\0")
+
+
+class _ListColumn(dict[int, object]):
+    """A column of property lists. Each is converted when it is first used."""
+
+    __slots__ = "_block", "_place", "_convert"
+
+    def __init__(self, block: _Block, place: int, part: int) -> None:
+        self._block, self._place, self._convert = block, place, _LISTS[part]
+
+    def __missing__(self, row: int) -> object:
+        properties = _values.read_listed_properties(iter(self._block.read_list(row, self._place)))
+        return self.setdefault(row, self._convert(properties))
+
+
+class Answer(dict[str, Any]):
+    """The objects of one call to the library, as a column for each name of _PARTS. A column is
+    converted when it is first used, and has None for a part that was not asked for."""
+
+    __slots__ = "_block", "_parts", "objects", "count", "stale"
+
+    def __init__(self, pointer: Any, parts: Sequence[int]) -> None:
+        self._block = _Block(pointer, len(parts))
+        self._parts = parts
+        self.objects: _api.Objects = self._block.objects
+        self.count: int = self.objects.count
+        self.stale: str = self.objects.stale.decode()  # the reason
+
+    def __missing__(self, name: str) -> Any:
+        cells: Any
+        if name == "stale":
+            cells = [bool(self.stale)] * self.count
+        elif name == "stale_reason":
+            cells = [self.stale] * self.count
+        elif (part := _PARTS[name]) not in self._parts:
+            cells = [None] * self.count
+        elif part in _LISTS:
+            cells = _ListColumn(self._block, self._parts.index(part), part)
+        else:
+            cells = self._block.read_strings(self._parts.index(part))
+        return self.setdefault(name, cells)
 
     def infos(self) -> list[Info]:
-        """Converts the parts INFO. A frozen class's constructor would cost more than all the rest."""
-        found, stale = [], bool(self.stale)
-        for name, id, state, owner, group, type, detail in zip(*[iter(self.texts)] * len(INFO)):
-            info: Any = _Unfrozen()
-            info.name, info.id, info.state = name, id, state
-            info.owner, info.group, info.type = owner, group, type
-            info.detail, info.stale = detail, stale
-            if stale:
-                info.stale_reason = self.stale
-            info.__class__ = Info
-            found.append(info)
-        return found
+        """Returns all objects. The answer must have the parts INFO."""
+        return make_rows(Info, self, 0, self.count)
 
     def selected(self) -> list[Selected]:
-        """Converts the parts INFO and PRIVATE."""
-        texts: Iterator[Any] = iter(self.texts)
-        found = [Selected(*parts, stale=bool(self.stale),  # type: ignore[misc]
-                          properties=_values.read_listed_properties(texts))
-                 for parts in zip(*[texts] * len(INFO))]
-        for each in found if self.stale else ():
-            vars(each)["stale_reason"] = self.stale
-        return found
+        """Returns all objects. The answer must have the parts INFO and PRIVATE."""
+        return make_rows(Selected, self, 0, self.count)
+
+    def of_kind(self, kind: str, row_class: type[_I]) -> tuple[_I, ...]:
+        """Returns the objects of one key of TYPES."""
+        counts = [self.objects.counts[number] for number in TYPES.values()]
+        place = list(TYPES).index(kind)
+        return tuple(make_rows(row_class, self, sum(counts[:place]), counts[place]))
+
+
+def make_query(kinds: Sequence[str], parts: Sequence[int], name: Optional[str],
+               selection: Any) -> _api.Query:
+    types = sum(1 << TYPES[kind] for kind in kinds)
+    encoded = None if name is None else _values.check_string(name).encode()
+    return _api.Query(sizeof(_api.Query), types, encoded, selection,
+                      (_api.DWORD * len(parts))(*parts), len(parts))
 
 
 def read(cluster: int, kinds: Sequence[str], parts: Sequence[int], name: Optional[str] = None,
          selection: Any = None) -> Answer:
     """Returns the objects at one revision: the cluster, nodes, groups, and then resources."""
-    query = _api.Query(sizeof(_api.Query), sum(1 << TYPES[kind] for kind in kinds),
-                       None if name is None else _values.check_string(name).encode(), selection,
-                       (_api.DWORD * len(parts))(*parts), len(parts))
-    pointer = POINTER(_api.Objects)()
+    query, pointer = make_query(kinds, parts, name, selection), POINTER(_api.Objects)()
     code = lib.ClusportReadObjects(cluster, byref(query), byref(pointer))
     if code == _api.ERROR_INVALID_PARAMETER and selection:
         raise Error("cannot read the cluster", code, WRONG_SELECTION)
     check_code(code, "cannot read the cluster")
-    try:
-        found = pointer.contents
-        texts = string_at(found.texts, found.texts_size).decode().split("\0")
-        texts.pop()
-        return Answer(texts, {kind: found.counts[TYPES[kind]] for kind in kinds}, found.revision,
-                      bool(found.quorate), found.stale.decode())
-    finally:
-        lib.LocalFree(pointer)
+    return Answer(pointer, parts)

@@ -55,9 +55,10 @@ def _refuse_wrong_account(type: str, account: str, name: str,
 
 
 def warn_of_unknown_properties(cluster: int, type: str, properties: Mapping[str, Optional[Value]],
-                               read_present: Callable[[], Mapping[str, Value]] = dict) -> None:
-    """Warns the caller's caller. It is no error, because programs may keep their own properties,
-    and agents read more than they declare. Only a name in place of UserName raises ValueError."""
+                               read_present: Callable[[], Mapping[str, Value]] = dict,
+                               stacklevel: int = 3) -> None:
+    """Warns the program. It is no error, because programs may keep their own properties, and
+    agents read more than they declare. Only a name in place of UserName raises ValueError."""
     names = [name for name, value in properties.items()
              if value is not None and not name.lower().startswith("pacemaker.")]
     definition = _describe(cluster, type) if names else {}
@@ -77,4 +78,4 @@ def warn_of_unknown_properties(cluster: int, type: str, properties: Mapping[str,
         advice = "`clusport type show` lists its properties"
         if similar:
             advice = f"did you mean {known[similar[0]]!r}?"
-        warnings.warn(f"type {type!r} has no property {name!r}; {advice}", stacklevel=3)
+        warnings.warn(f"type {type!r} has no property {name!r}; {advice}", stacklevel=stacklevel)

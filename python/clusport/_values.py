@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import Optional, Union
 
 Value = Union[str, int, bytes, list[str]]
+Properties = Mapping[str, Optional[Value]]  # None stands for the default
 
 _NAME, _TEXT, _END = 0x40003, 0x10003, 0
 _SIZES = {0x2: "I", 0x7: "i", 0x6: "Q", 0xA: "q", 0xB: "H"}  # the numbers of CLUSPROP_FORMAT_*

@@ -56,7 +56,6 @@ _QUICK_TIME = 0.005  # seconds for which fetched events are returned without a l
 _LONGEST_WAIT = 86400  # seconds; poll() takes no more than 24 days
 
 _Answer = POINTER(_api.Events)
-_EVENTS_SIZE = sizeof(_api.Events)  # an older library has a shorter struct
 _new_tuple: Any = tuple.__new__  # Position() costs as much as a call to the library
 _watches: weakref.WeakSet[Watch] = weakref.WeakSet()
 
@@ -257,7 +256,7 @@ class Watch(Iterator[Event]):
         found = answer[0]
         if history := found.history:
             self._port_position = position = _new_tuple(Position, (found.revision, history.decode()))
-            position.time_ns = found.time if found.size >= _EVENTS_SIZE else 0
+            position.time_ns = found.time
         table = Table(string_at(found.data, found.data_size), found.count,
                       self._port_position if self._asked else self.position)
         self._last_fetch = monotonic()

@@ -177,7 +177,7 @@ class Pacemaker(PacemakerTest):
         return resource("app", "web", state, depends=[guid("db")])
 
     def progress(self, name):
-        return self.cluster.resources[name]._read(clusport._reading.TO_ONLINE).texts[0].split()[0]
+        return self.cluster.resources[name]._read(clusport._reading.TO_ONLINE)["to_online"][0].split()[0]
 
     def test_failed_dependent_is_retried_in_the_same_request(self):
         self.report(resources=[self.app("Failed")])
