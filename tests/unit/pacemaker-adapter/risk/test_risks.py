@@ -4,96 +4,18 @@
 
 tests/cluster/test_check.py compares forecasts with what real nodes do. These are the cases that it has no nodes for."""
 
-import json
 import os
 import shutil
-import subprocess
-import sys
 import tempfile
-import unittest
-import xml.etree.ElementTree as ET
 from unittest import mock
 
 import harness
 from files import write_script
-
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from notation import parse_step  # noqa: E402
-from sketch import SCHEMA, expand_abbreviations, make_cib  # noqa: E402
-
-PROGRAM = os.path.join(harness.BUILD, "tests/unit/pacemaker-adapter/risk/print_forecast")
-CIBADMIN, PCS, CRM = "012"
-
-APP = "resources(app) app@1(runs) "
-ONLY_2 = "constraints(location(no3 app node3)) "
-TWO = """node(3) remove("nodes/node[@id='3']") """
-FENCED = APP + ONLY_2 + "options(stonith-enabled=true) "
-FAR = ("resources($far app) far@1(runs agent=ocf:pacemaker:remote) node(far remote_node=true) app@far(runs) "
-       "constraints(location(no1 app node1) location(no3 app node3)) ")
-GUEST = ("resources($guest app) vm@1(runs) guest@1(runs agent=ocf:pacemaker:remote) node(guest remote_node=true) app@guest(runs) "
-         "constraints(location(a1 app node1) location(a2 app node2) location(a3 app node3) location(v3 vm node3)) ")
-BUNDLE = ("resources(bundle(box podman(image=i replicas=1) network(control-port=3121) app)) node(box-0 remote_node=true) "
-          "box-podman-0@1(runs agent=ocf:heartbeat:podman) box-0@1(runs agent=ocf:pacemaker:remote) app@box-0(runs) "
-          "constraints(location(no3 box node3)) ")
-PROMOTED = ("resources(clone(all promotable=true primitive(app agent=ocf:pacemaker:Stateful))) transient(1 master-app=10) "
-            "app@1(probe=7 start=0 promote=0 agent=ocf:pacemaker:Stateful) app@2,3(probe=7 start=0 agent=ocf:pacemaker:Stateful) ")
-STATEFUL = "agent=ocf:pacemaker:Stateful"
-DATABASE = (f"resources(clone(all promotable=true primitive(db {STATEFUL})) ip) "
-            "constraints(rsc_colocation(c rsc=ip with-rsc=all with-rsc-role=Promoted score=INFINITY)) ")
-REPLICAS = f"db@1,2,3(probe=7 start=0 {STATEFUL}) "
-PAUSED_3 = "db@3() permanent(3 standby=on) "
-NO_PARAMETERS = "f2317cad3d54cec5d7d7aa7d0bf35cf8"  # their digest; any other restarts the resource
-WITNESS_3 = "db@3() constraints(location(no3 all node3)) "
+from forecasts import (APP, BUNDLE, CIBADMIN, CRM, DATABASE, FAR, FENCED, ForecastTest, GUEST, NO_PARAMETERS, ONLY_2, PCS,
+                       PROMOTED, REPLICAS, STATEFUL, TWO, assess, device, forecast, levels, reasons)
 
 
-def device(name="power", meta="", agent="fence_power", **parameters):
-    pairs = " ".join(f'{key}="{value}"' for key, value in parameters.items())
-    return f"resources(primitive({name} agent=stonith:{agent} {meta} parameters({pairs}))) "
-
-
-def database(agent, parameters="", more=""):
-    """The primary runs on node1 with its address, and standbys on the other nodes."""
-    sketch = (DATABASE.replace(STATEFUL, f"{STATEFUL} parameters({parameters}) {more}") + "ip@1(runs) transient(1 master-db=10000) "
-              f"db@1(probe=7 start=0 promote=0 {STATEFUL}) db@2,3(probe=7 start=0 {STATEFUL}) ")
-    return sketch.replace("pacemaker:Stateful", agent)
-
-
-def pair(agent, score, parameters="", level=0):
-    monitors = ("operations(op(m1 name=monitor interval=9s role=Promoted) "
-                f"op(m2 name=monitor interval=10s instance_attributes(deep OCF_CHECK_LEVEL={level})))")
-    return database(agent, parameters, monitors) + f"transient(2 master-db={score}) " + TWO
-
-
-def levels(*each):
-    return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
-
-
-def assess(sketch, members=(1, 2, 3), editor=PCS, memory=None, answers=None, isolating=()):
-    cib = make_cib(parse_step(f"cib top(validate-with={SCHEMA} crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
-    votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
-    if TWO in sketch:
-        votes = "Expected votes: 2\nQuorum: 1\nFlags: 2Node\n1 1\n2 1\n"
-    printed = subprocess.run([PROGRAM, votes, editor, json.dumps(memory or {}), json.dumps(answers or {}), *isolating],
-                             input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
-    return json.loads(printed)
-
-
-def forecast(sketch, **options):
-    return {group["name"]: group for group in assess(sketch, **options)["groups"]}
-
-
-def reasons(group):
-    return [" | ".join(filter(None, (each["node"], each["text"], each["remedy"]))) for each in group["reasons"]]
-
-
-class Risks(unittest.TestCase):
-    def check(self, cases, name="app", **options):
-        """A case is a CIB, the node on which the group would run, and the reasons."""
-        for sketch, node, *expected in cases:
-            with self.subTest(sketch):
-                group = forecast(sketch, **options)[name]
-                self.assertEqual((group["would_run_on"], reasons(group)), (node, expected))
-
+class Risks(ForecastTest):
     def test_only_a_plain_recovery_needs_no_second_run(self):
         def count_runs(sketch):
             with tempfile.TemporaryDirectory() as folder:
@@ -489,12 +411,6 @@ class Risks(unittest.TestCase):
                      "node2 | the agent of app does not offer this instance for promotion (master-app); its data may be old",
                      "node3 | all was banned by the constraint no")], name="all")
 
-    def outcomes(self, cases, **options):
-        """A case is a CIB, and the outcome of each group."""
-        for sketch, expected in cases:
-            with self.subTest(sketch):
-                self.assertEqual({name: group["outcome"] for name, group in forecast(sketch, **options).items()}, expected)
-
     def test_clones(self):
         two = "resources(clone(all app)) app@1,2(runs) "
         self.outcomes([
@@ -647,156 +563,6 @@ class Risks(unittest.TestCase):
         self.outcomes([("resources(app pin late) app,pin@1(runs) late@2(runs) rsc_defaults(meta_attributes(m resource-stickiness=9)) "
                         "constraints(location(no2 pin node2) location(no3 pin node3) rsc_order(o first=pin then=late))",
                         {"app": "moves", "pin": "stays-down", "late": "stays-down"})])
-
-    def test_agents_that_decide_after_the_loss(self):
-        streaming = 'transient(2,3 master-db=-INFINITY) permanent(2 db-data-status="STREAMING|ASYNC")'
-        self.outcomes([(sketch, {"all": outcome, "ip": outcome}) for sketch, outcome in (
-            (database("heartbeat:mariadb"), "unknown"),
-            (database("heartbeat:mariadb") + "constraints(location(a all node2 role=Promoted) location(b all node3))", "stays-down"),
-            (database("heartbeat:mariadb") + "options(stonith-enabled=true) " + device(pcmk_host_list="node2"), "stays-down"),
-            (database("heartbeat:pgsql", "rep_mode=async") + streaming, "unknown"),
-            (database("heartbeat:pgsql", "rep_mode=sync") + streaming, "stays-down"),
-            (database("heartbeat:pgsql", "rep_mode=async") + "permanent(2,3 db-data-status=DISCONNECT)", "stays-down"),
-            (database("linbit:drbd") + "transient(2 master-db=10000)", "moves"),
-            (database("linbit:drbd", "remove_master_score_if_peer_primary=true"), "unknown"),
-            (database("linbit:drbd") + "transient(2 master-db=10)", "stays-down"),
-            (database("linbit:drbd") + "transient(2 master-db=5)", "old-data"))])
-        self.outcomes([(APP + "resources(primitive(flag agent=ocf:pacemaker:attribute parameters(name=ready))) transient(1 ready=1) "
-                        "flag@1(runs agent=ocf:pacemaker:attribute) constraints(ruled(needs app expression(ready ne 1)))",
-                        {"app": "unknown", "flag": "moves"})])
-
-    def test_standbys_that_do_not_follow_their_primary(self):
-        drbd, pgsql, paf, mysql = "linbit:drbd", "heartbeat:pgsql", "heartbeat:pgsqlms", "heartbeat:mysql"
-        own = 'adjust_master_score="1 2 30 40"'
-        hana = pair("suse:SAPHana", 100, "SID=PRD") + "permanent(1 hana_prd_site=A) permanent(2 hana_prd_site=B) "
-        for sketch, outcome in (
-                (pair(drbd, 10000), "moves"), (pair(drbd, 9999), "moves"), (pair(drbd, 1000), "old-data"), (pair(drbd, 10), "stays-down"),
-                (pair(drbd, 40, own), "moves"), (pair(drbd, 30, own), "old-data"), (pair(drbd, 1000, "adjust_master_score=7"), "old-data"),
-                (pair(drbd, 9, 'adjust_master_score="0 1 9 9"'), "unchecked"),
-                (pair(drbd, 1000).replace("promotable=true", "promotable=true clone-max=3"), "old-data"),
-                (pair(drbd, 1000).replace("promotable=true", "promotable=true clone-max=3").replace(TWO, "db@3() permanent(3 standby=on)"), "unchecked"),
-                (pair(drbd, 1000).replace(TWO, PAUSED_3), "unchecked"),
-                (pair(drbd, 1000).replace(TWO, WITNESS_3), "old-data"),
-                (database(drbd) + "transient(2,3 master-db=10000)", "unchecked"),
-                (pair(drbd, 10000) + "transient(1 master-db=10)", "stays-down"),
-                (pair(pgsql, 100) + 'permanent(2 db-data-status="STREAMING|SYNC")', "moves"),
-                (pair(pgsql, 100) + "permanent(2 db-data-status=DISCONNECT)", "old-data"),
-                (pair(paf, 1000), "moves"), (pair(paf, -1000), "stays-down"),
-                (pair(paf, -1000) + "constraints(location(l all node2 score=2000 role=Promoted))", "old-data"),
-                (pair(paf, 1000) + f"db@2(probe=7 agent=ocf:{paf})", "old-data"),
-                (pair(mysql, 1) + "transient(1 master-db=2) transient(2 readable=1)", "unchecked"),
-                (pair(mysql, 1) + "transient(1 master-db=3601) transient(2 readable=1)", "moves"),
-                (pair(mysql, 1) + "transient(1 master-db=3601) transient(2 readable=0)",
-                 "old-data"),
-                (pair(mysql, 1, level=10) + "transient(2 readable=0)", "old-data"),
-                (pair(mysql, 1, "reader_attribute=ok", 10) + "transient(2 ok=1)", "moves"),
-                (hana + "options(hana_prd_site_srHook_B=SOK hana_prd_site_srHook_C=SFAIL)", "moves"),
-                (hana + "options(hana_prd_site_srHook_B=SFAIL) transient(2 hana_prd_sync_state=SOK)", "stays-down"),
-                (hana + "options(hana_prd_site_srHook_B=SWAIT) transient(2 hana_prd_sync_state=SOK)", "moves"),
-                (hana + "options(hana_prd_site_srHook_B=SOK hana_prd_site_srPoll_B=SFAIL)",
-                 "old-data"),
-                (hana + "options(hana_prd_site_srHook_B=SOK) "
-                 "transient(2 hana_prd_sync_state=SFAIL)", "old-data"),
-                (hana + "options(hana_prd_glob_srHook=SFAIL)", "stays-down"),
-                (pair("heartbeat:redis", 1), "unchecked"), (pair("site:own", 1), "unchecked"), (pair("pacemaker:Stateful", 1), "moves"),
-                (pair("heartbeat:redis", 1) + "db@2(probe=7 start=p agent=ocf:heartbeat:redis)", "old-data")):
-            with self.subTest(sketch):
-                groups = forecast(sketch)
-                kinds = {each["kind"] for each in groups["all"]["reasons"]} - {"promotion"}
-                self.assertEqual(kinds, {"moves": set(), "unchecked": {"replication-unchecked"}}.get(outcome, {"replication"}))
-                expected = ("moves", True) if outcome in ("moves", "unchecked") else (outcome, False)
-                self.assertEqual([(each["outcome"], bool(each["would_run_on"])) for each in groups.values()], [expected] * 2)
-
-    def test_a_second_standby_that_is_behind_is_a_warning(self):
-        answer = assess(database("heartbeat:pgsqlms") + "transient(2 master-db=-1000) transient(3 master-db=1000)")
-        self.assertEqual([each["would_run_on"] for each in answer["groups"]], ["node3"] * 2)
-        self.assertEqual([each["node"] for each in answer["warnings"] if each["kind"] == "replication"], ["node2"])
-
-    def test_a_doubtful_sign_of_broken_replication_is_a_warning(self):
-        mysql = pair("heartbeat:mysql", 1) + "transient(1 master-db=2) "
-        # Without a monitor, the primary of an old agent keeps the score of its promotion.
-        unwatched = mysql.replace("9s role=Promoted", "9s") + "transient(1 master-db=3601) "
-        pgsql = pair("heartbeat:pgsql", 100) + 'permanent(2 db-data-status="STREAMING|SYNC") '
-        for sketch in (mysql + "transient(2 readable=0)", unwatched + "transient(2 readable=0)",
-                       pgsql + "transient(2 db-receiver-status=ERROR)"):
-            with self.subTest(sketch):
-                answer = assess(sketch)
-                self.assertEqual([each["outcome"] for each in answer["groups"]], ["moves"] * 2)
-                self.assertIn(("replication", "node2"),
-                              [(each["kind"], each["node"]) for each in answer["warnings"]])
-
-    def test_sql_server_needs_a_majority_of_its_replicas(self):
-        three = database("mssql:ag") + "transient(2 master-db=10) transient(3 master-db=-INFINITY) "
-        self.outcomes([(three, {"all": "moves", "ip": "moves"})])
-        for third in TWO, PAUSED_3, WITNESS_3:
-            with self.subTest(third):
-                groups = forecast(three + third)
-                self.assertEqual([each["outcome"] for each in groups.values()], ["stays-down"] * 2)
-                self.assertEqual(reasons(groups["all"])[0],
-                                 "db needs 2 replicas for a majority, but would have only 1")
-
-    def test_galera_needs_a_majority_of_those_that_have_joined(self):
-        galera, garbd = "agent=ocf:heartbeat:galera", "agent=ocf:heartbeat:garbd"
-        three = (f"resources(clone(all promotable=true promoted-max=3 primitive(db {galera} "
-                 "parameters(two_node_mode=false)))) transient(1,2,3 master-db=100) "
-                 f"db@1,2,3(probe=7 start=0 promote=0 {galera}) ")
-        with_mode = three.replace("mode=false", "mode=true")
-        arbitrator = f"resources(primitive(vote {garbd})) vote@3(runs {garbd}) "
-        self.outcomes([(three, {"all": "continues"}),
-                       (three + TWO, {"all": "stays-down"}),
-                       (with_mode + TWO, {"all": "continues"}),
-                       (with_mode + PAUSED_3, {"all": "stays-down"}),
-                       (three + WITNESS_3 + arbitrator, {"all": "continues", "vote": "moves"})])
-
-    def test_no_command_opens_a_node_to_old_data(self):
-        ban, paused = "constraints(location(cli-ban-all all node2 role=Promoted))", "db@2() permanent(2 standby=on) "
-        for sketch, *remedies in ((pair("linbit:drbd", 10000) + ban, "pcs constraint delete cli-ban-all"),
-                                  (pair("linbit:drbd", 1000) + ban,),
-                                  (pair("heartbeat:redis", 1) + paused, "clusport node resume node2"),
-                                  (pair("heartbeat:redis", 1) + paused + "db,ip@1() node(1 off)",)):
-            for group in forecast(sketch).values():
-                with self.subTest(sketch, group=group["name"]):
-                    self.assertEqual([each["remedy"] for each in group["reasons"] if each["remedy"]], remedies)
-
-
-class OldData(unittest.TestCase):
-    """Plays the states of two DRBD nodes, of which node1 is the first primary."""
-
-    DRBD = "agent=ocf:linbit:drbd"
-    CONNECTED, DISCONNECTED = pair("linbit:drbd", 10000), pair("linbit:drbd", 1000)
-    DEMOTED = CONNECTED + f"db@1(probe=7 start=0 {DRBD}) ip@1() "
-    SWITCHED = DEMOTED + f"db@2(probe=7 start=0 promote=0 {DRBD}) "
-    LOST = DISCONNECTED + "node(1 lost) "
-    FAILED_OVER = SWITCHED + "db@1() node(1 off) "
-    memory = None
-
-    def play(self, *sketches):
-        """Returns the nodes with old data in the last state."""
-        for sketch in sketches:
-            answer = assess(sketch, memory=self.memory)
-            self.memory = answer["memory"]
-        return [each["node"] for each in answer["warnings"] if each["kind"] == "old-data-promoted"]
-
-    def age(self, seconds):
-        self.memory["replicas"]["db"]["old_data"]["time"] -= seconds
-
-    def test_the_warning_lasts_until_the_former_primary_replicates(self):
-        self.assertEqual(self.play(self.DISCONNECTED, self.LOST, self.FAILED_OVER), ["node2"])
-        self.age(3600)
-        self.assertEqual(self.play(self.SWITCHED + "transient(1 master-db=1000)"), ["node2"])
-        self.assertEqual(self.play(self.SWITCHED), [])
-
-    def test_the_warning_lasts_for_a_while_and_not_for_ever(self):
-        self.assertEqual(self.play(self.DISCONNECTED, self.SWITCHED, self.SWITCHED), ["node2"])
-        self.age(86400)
-        self.assertEqual(self.play(self.FAILED_OVER), [])
-
-    def test_the_loss_of_the_primary_leaves_no_standby_behind(self):
-        self.assertEqual(self.play(self.DISCONNECTED, self.CONNECTED, self.LOST, self.FAILED_OVER),
-                         [])
-
-    def test_a_resync_without_a_primary_counts(self):
-        self.assertEqual(self.play(self.DISCONNECTED, self.DEMOTED, self.SWITCHED), [])
 
 
 if __name__ == "__main__":
