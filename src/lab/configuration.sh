@@ -68,7 +68,10 @@ CONF
 
     # Stock agents reach a primary by its node's name. The machine's own names stay, unless a node has the same.
     {
-        for ((i = 1; i <= $1; i++)); do echo "10.0.0.$i $(name_in_cluster "node$i") node$i"; done
+        for ((i = 1; i <= $1; i++)); do
+            echo "10.0.0.$i $(name_in_cluster "node$i")"
+            [ ! -e "$lab/untidy" ] || echo "10.0.0.$i node$i"
+        done
         [ ! -e /etc/hosts ] || awk '{ for (i = 2; i <= NF; i++) if ($i ~ /^node[0-9]+$/) $i = "" } 1' /etc/hosts
     } >"$lab/hosts"
     chmod 644 "$lab/hosts"
