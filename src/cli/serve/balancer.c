@@ -56,11 +56,6 @@ static void close_local_view(struct local_view *v, char *why)
     *v = (struct local_view){.fd = -1, .doubt = why};
 }
 
-static char *describe_stale_states(const char *reason)
-{
-    return join_two("this node's states are not current", ": ", reason);
-}
-
 static void open_local_view(struct local_view *v)
 {
     const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "port.*"};

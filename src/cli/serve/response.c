@@ -9,8 +9,8 @@
 #include "cli/text/text.h"
 #include "page.h" /* generated from page.html */
 
-enum MHD_Result send_http_response(struct MHD_Connection *connection, unsigned code,
-                                   const char *type, struct MHD_Response *response)
+struct MHD_Response *add_http_headers(struct MHD_Response *response, unsigned code,
+                                      const char *type)
 {
     static const char *const headers[][2] = {
         {"Cache-Control", "no-store"},
@@ -29,9 +29,21 @@ enum MHD_Result send_http_response(struct MHD_Connection *connection, unsigned c
                                 "Basic realm=\"ClusPort\", charset=\"UTF-8\"");
     if (code == MHD_HTTP_TOO_MANY_REQUESTS)
         MHD_add_response_header(response, "Retry-After", "1");
-    enum MHD_Result result = MHD_queue_response(connection, code, response);
+    return response;
+}
+
+enum MHD_Result queue_http_response(struct MHD_Connection *connection, unsigned code,
+                                    struct MHD_Response *response)
+{
+    const enum MHD_Result result = MHD_queue_response(connection, code, response);
     MHD_destroy_response(response);
     return result;
+}
+
+enum MHD_Result send_http_response(struct MHD_Connection *connection, unsigned code,
+                                   const char *type, struct MHD_Response *response)
+{
+    return queue_http_response(connection, code, add_http_headers(response, code, type));
 }
 
 enum MHD_Result send_http_text(struct MHD_Connection *connection, unsigned code, const char *type,
@@ -49,12 +61,24 @@ enum MHD_Result send_http_json(struct MHD_Connection *connection, unsigned code,
     return send_http_text(connection, code, "application/json", join_two(text, "\n", ""));
 }
 
-enum MHD_Result send_http_error(struct MHD_Connection *connection, unsigned code, const char *why)
+struct MHD_Response *create_http_error(unsigned code, const char *why)
 {
     json_t *error = or_exit(json_pack("{s:s}", "error", why));
     char *text = json_text(error, JSON_COMPACT);
     json_decref(error);
-    return send_http_text(connection, code, "application/json", text);
+    return add_http_headers(
+        MHD_create_response_from_buffer(strlen(text), text, MHD_RESPMEM_MUST_FREE), code,
+        "application/json");
+}
+
+enum MHD_Result send_http_error(struct MHD_Connection *connection, unsigned code, const char *why)
+{
+    return queue_http_response(connection, code, create_http_error(code, why));
+}
+
+char *describe_stale_states(const char *reason)
+{
+    return join_two("this node's states are not current", ": ", reason);
 }
 
 enum MHD_Result send_http_unavailable(struct MHD_Connection *connection, DWORD error)

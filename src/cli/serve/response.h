@@ -21,4 +21,17 @@ enum MHD_Result send_http_error(struct MHD_Connection *connection, unsigned code
 enum MHD_Result send_http_unavailable(struct MHD_Connection *connection, DWORD error);
 enum MHD_Result send_http_page(struct MHD_Connection *connection);
 
+/* These functions create an answer apart from sending it, so that several requests can share it. */
+
+/* Returns the response. It exits if that is NULL for lack of memory. */
+struct MHD_Response *add_http_headers(struct MHD_Response *response, unsigned code,
+                                      const char *type);
+struct MHD_Response *create_http_error(unsigned code, const char *why);
+/* Sends and releases a response that has its headers. */
+enum MHD_Result queue_http_response(struct MHD_Connection *connection, unsigned code,
+                                    struct MHD_Response *response);
+
+/* Returns a malloc'ed message for a reason of "port.stale". */
+char *describe_stale_states(const char *reason);
+
 #endif
