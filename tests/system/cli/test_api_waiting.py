@@ -15,7 +15,7 @@ from scripted_adapter import PacemakerTest, group, resource
 
 
 class Requests:
-    def send(self, query, tag=None):
+    def request(self, query, tag=None):
         """Returns the connection, without waiting for the answer."""
         connection = http.client.HTTPConnection("127.0.0.1", self.gateway.port, timeout=LIMIT)
         self.enterContext(closing(connection))
@@ -31,18 +31,18 @@ class Requests:
         return response.getheader("ETag"), json.loads(body) if body else None
 
     def ask(self, query, tag=None, status=200):
-        return self.receive(self.send(query, tag), status)
+        return self.receive(self.request(query, tag), status)
 
     def begin_wait(self, query, tag):
         """Returns a connection that waits at a port which has the state of the tag."""
         self.ask(f"{query}&wait=0.01", tag, 304)
-        return self.send(f"{query}&wait=3600", tag)
+        return self.request(f"{query}&wait=3600", tag)
 
     def ask_until_current(self, query):
-        return self.receive(until(lambda: self.send_unless_refused(query)))
+        return self.receive(until(lambda: self.request_unless_refused(query)))
 
-    def send_unless_refused(self, query):
-        return self.gateway.get(f"/api/v1/objects?{query}")[0] == 200 and self.send(query)
+    def request_unless_refused(self, query):
+        return self.gateway.get(f"/api/v1/objects?{query}")[0] == 200 and self.request(query)
 
 
 def descriptions(document):
@@ -107,7 +107,7 @@ class OneMachine(Requests, CliTest):
         tag, _ = self.ask("group=web")
         self.ask("group=web&wait=0.01", tag, 304)
         ports = count_ports()
-        waiting = {c.sock: c for c in (self.send("group=web&wait=3600", tag) for _ in range(101))}
+        waiting = {c.sock: c for c in (self.request("group=web&wait=3600", tag) for _ in range(101))}
         refused, = select.select(waiting, [], [], LIMIT)[0]
         self.assertIn("too many", self.receive(waiting.pop(refused), 503)[1]["error"])
         self.assertEqual(self.gateway.get("/api/v1/events")[0], 503)
