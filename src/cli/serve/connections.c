@@ -21,9 +21,10 @@ static struct {
     pthread_mutex_t lock;
     struct http_client *oldest, *newest; /* of those that wait */
     int count, crowded_at;
+    int free_reader_slots;
 } clients = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-struct connection_limits connections_set_limits(void)
+int connections_set_limits(void)
 {
     struct rlimit limit = {0};
     fd_limit_raise();
@@ -34,7 +35,24 @@ struct connection_limits connections_set_limits(void)
     /* A closed connection counts until its thread has ended, so room is made well before the
      * limit. */
     clients.crowded_at = readers + others / 2;
-    return (struct connection_limits){.readers = readers, .connections = readers + others};
+    clients.free_reader_slots = readers;
+    return readers + others;
+}
+
+bool connections_take_reader_slot(void)
+{
+    pthread_mutex_lock(&clients.lock);
+    const bool is_free = clients.free_reader_slots > 0;
+    clients.free_reader_slots -= is_free;
+    pthread_mutex_unlock(&clients.lock);
+    return is_free;
+}
+
+void connections_release_reader_slot(void)
+{
+    pthread_mutex_lock(&clients.lock);
+    clients.free_reader_slots++;
+    pthread_mutex_unlock(&clients.lock);
 }
 
 static void end_waiting_locked(struct http_client *c)

@@ -7,14 +7,15 @@
 
 #define REQUEST_IDLE_S 5 /* a client that sends nothing for this long is closed */
 
-struct connection_limits {
-    int readers;     /* streams of events, on all listeners together */
-    int connections; /* all connections, including the readers */
-};
+/* Raises the limit on open files, and returns how many connections it allows. Call it once, before
+ * the first connection. */
+int connections_set_limits(void);
 
-/* Raises the limit on open files, and returns how many readers and connections it allows. Call it
- * once, before the first connection. */
-struct connection_limits connections_set_limits(void);
+/* A reader keeps its connection for long: it has a stream of events, or waits for objects. The
+ * readers of all listeners share a limited number of slots, so that other requests still get a
+ * connection. Returns false if no slot is free. */
+bool connections_take_reader_slot(void);
+void connections_release_reader_slot(void);
 
 /* An http_client represents one connection for its whole lifetime. */
 struct http_client {

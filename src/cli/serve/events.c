@@ -10,6 +10,7 @@
 #include "base/macro.h"
 #include "cli/events/kind_patterns.h"
 #include "cli/objects/selection_options.h"
+#include "cli/serve/connections.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
 #include "cli/serve/stream.h"
@@ -34,7 +35,7 @@ static DWORD open_cluster_for_stream(HCLUSTER *cluster, struct stream_request *r
 static void give_up_stream(HCLUSTER cluster)
 {
     CloseCluster(cluster);
-    stream_leave_place();
+    connections_release_reader_slot();
 }
 
 /* A client's wish for the beginning of its stream. */
@@ -201,7 +202,7 @@ enum MHD_Result send_api_events(struct MHD_Connection *connection)
     char *why = read_stream_query(connection, &request, &kinds, &words, &start);
     if (why)
         return query_refuse(connection, why);
-    if (!stream_take_place())
+    if (!connections_take_reader_slot())
         return send_stream_unavailable(connection, &start, TOO_MANY_READERS);
 
     HCLUSTER cluster;

@@ -6,226 +6,111 @@
 
 #include <clusport.h>
 
-#include "base/json_text.h"
-#include "base/json_write.h"
 #include "base/macro.h"
-#include "cli/objects/selection_options.h"
+#include "cli/objects/objects_json.h"
+#include "cli/objects/parts.h"
+#include "cli/serve/connections.h"
+#include "cli/serve/objects_response.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
+#include "cli/serve/shared_port.h"
 #include "cli/text/diagnostics.h"
+#include "cli/text/quantity.h"
 #include "cli/text/text.h"
 
-/* The list is the snapshot of a port, with the events of each object joined. So it has the fields
- * and the selection of a stream that continues it. And events have no secrets, whichever user runs
- * the server. */
+#define MAX_WAIT_S 3600
+/* A port holds a change back for the two seconds of the longest burst. So its silence during a
+ * shorter wait than this does not prove that nothing had changed before the request. */
+#define CONCLUSIVE_WAIT_MS 3000
 
-#define SNAPSHOT_WAIT_MS 5000
-
-/* Each kind of event that ends with `suffix` gives its new value to a field of its object. */
-static const struct object_field {
-    const char *suffix, *key;
-} object_fields[] = {{".added", "state"},
-                     {".rename", NULL}, /* stands for the cluster itself */
-                     {".role", "role"},
-                     {".common-property", "common"},
-                     {".private-property", "properties"}};
-
-static const struct object_field *find_object_field(const char *kind)
+/* Returns NULL, or a malloc'ed message for the client. *ret_wait_ms is negative without `wait`. */
+static char *read_objects_query(struct objects_request *request, double *ret_wait_ms)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(object_fields); i++)
-        if (strcmp(strchr(kind, '.'), object_fields[i].suffix) == 0)
-            return &object_fields[i];
+    struct selection_options *words = &request->selection;
+    const char *wait = NULL;
+    const struct query_parameter parameters[] = {{"object", .list = &words->objects},
+                                                 {"group", .list = &words->groups},
+                                                 {"type", .list = &words->types},
+                                                 {"wait", .text = &wait},
+                                                 {0}};
+    char *why = query_read(request->connection, parameters);
+    if (why)
+        return why;
+    if (selection_find_bad_object(words))
+        return or_exit(strdup(QUERY_BAD_OBJECT));
+    const char *missing = objects_json_find_missing_type(words);
+    if (missing)
+        return formatted_text("'%s' is in no list; use /api/v1/events?initial=1", missing);
+    *ret_wait_ms = -1;
+    if (wait && (!parse_long_duration(wait, ret_wait_ms) || *ret_wait_ms > MAX_WAIT_S * 1000))
+        return formatted_text("'wait' must be a number of seconds, at most %d", MAX_WAIT_S);
     return NULL;
 }
 
-/* Returns the malloc'ed kinds for the port. With port.stale the snapshot does not wait. */
-static char *list_snapshot_kinds(void)
+static enum objects_wait answer_objects_request(const struct objects_request *request,
+                                                unsigned code, struct MHD_Response *response)
 {
-    char *kinds = or_exit(strdup("port.stale"));
-    CLUSPORT_KIND kind;
-    for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
-        if (find_object_field(kind.pszName))
-            append_piece(&kinds, ",", kind.pszName);
-    return kinds;
+    return queue_http_response(request->connection, code, response) == MHD_YES ? OBJECTS_ANSWERED
+                                                                               : OBJECTS_DROPPED;
 }
 
-/* Returns the comma or brace after a value of compact JSON. */
-static const char *skip_json_value(const char *at)
+/* Reads the objects for this request alone, and answers it unless the client has them. A client
+ * that reconciles acts on what it gets. So it gets no stale objects, and needs no indents. */
+static enum objects_wait read_objects_for_request(struct objects_request *request, bool reconciles)
 {
-    bool is_quoted = false;
-    for (unsigned depth = 0; *at; at++) {
-        if (*at == '"')
-            is_quoted = !is_quoted;
-        else if (is_quoted)
-            at += *at == '\\' && at[1];
-        else if (*at == '{' || *at == '[')
-            depth++;
-        else if (depth == 0 && (*at == ',' || *at == '}'))
-            break;
-        else if (*at == '}' || *at == ']')
-            depth--;
+    const CLUSPORT_QUERY query = objects_json_query(selection_from_options(&request->selection));
+    _cleanup_parts_ CLUSPORT_OBJECTS *state = NULL;
+    HCLUSTER cluster = OpenCluster(NULL);
+    const DWORD error = cluster ? ClusportReadState(cluster, &query, &state) : GetLastError();
+    _cleanup_free_ char *why = state ? NULL : error_text(error);
+    CloseCluster(cluster);
+    if (state && *state->szStale && reconciles)
+        why = describe_stale_states(state->szStale);
+    if (why) {
+        const unsigned code = objects_status_of_error(error);
+        return answer_objects_request(request, code, create_http_error(code, why));
     }
-    return at;
+    if (!objects_tags_match(request->tags, state->szDigest))
+        return answer_objects_request(request, MHD_HTTP_OK,
+                                      objects_response_create(state, !reconciles));
+    memcpy(request->digest, state->szDigest, sizeof(request->digest));
+    return OBJECTS_UNCHANGED;
 }
 
-/* Returns the members of an event, each as a string with its JSON. Trees of the values would cost
- * more than all the rest. The library writes no spaces, and these keys are short and plain. */
-static json_t *split_event(const char *at)
+static enum objects_wait wait_for_other_objects(struct objects_request *request, DWORD wait_ms)
 {
-    json_t *members = or_exit(json_object());
-    for (const char *colon; (*at == '{' || *at == ',') && (colon = strstr(at, "\":"));) {
-        const char *name = at + strlen(",\""), *value = colon + strlen("\":");
-        char key[32] = "";
-        memcpy(key, name, MIN((size_t)(colon - name), sizeof(key) - 1));
-        at = skip_json_value(value);
-        json_put(members, key, or_exit(json_stringn_nocheck(value, (size_t)(at - value))));
+    request->deadline = deadline_after(wait_ms);
+    enum objects_wait result = shared_port_wait(request, false);
+    if (result == OBJECTS_UNEQUAL) {
+        result = read_objects_for_request(request, true);
+        /* The client is ahead of the port, which would miss a return to its own last state. */
+        if (result == OBJECTS_UNCHANGED)
+            result = shared_port_wait(request, true);
     }
-    return members;
-}
-
-static void copy_event_field(json_t *object, const char *key, const json_t *event, const char *from)
-{
-    json_t *value = json_object_get(event, from);
-    if (value)
-        json_put(object, key, json_incref(value));
-}
-
-/* Adds an event to its object. `objects` has them by their type and id, in the form of
- * split_event(). */
-static void add_listed_event(json_t *objects, const CLUSPORT_NOTIFICATION *n)
-{
-    static const char *const facts[] = {"id",    "name", "type",   "group",  "parent",
-                                        "owner", "node", "detail", "failure"};
-    json_auto_t *event = split_event(n->pszFormatted);
-    _cleanup_free_ char *key = join_two(n->pszObject, "/", json_text_field(event, "id"));
-    json_t *object = json_object_get(objects, key);
-    if (!object) {
-        object = or_exit(json_pack("{s:s++}", "object", "\"", n->pszObject, "\""));
-        for (size_t i = 0; i < ARRAY_SIZE(facts); i++)
-            copy_event_field(object, facts[i], event, facts[i]);
-        json_put(objects, key, object);
-    }
-    const struct object_field *field = find_object_field(n->pszKind);
-    if (field && field->key) {
-        _cleanup_free_ char *digits = join_two(field->key, "_", "digits");
-        copy_event_field(object, field->key, event, "new");
-        copy_event_field(object, digits, event, "new_digits");
-    }
-}
-
-/* Fills `head` and `objects` with the snapshot of a new port. Returns a Win32 code. */
-static DWORD read_listed_objects(HCHANGE port, json_t *head, json_t *objects)
-{
-    CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
-    ULONGLONG revision = UINT64_MAX;
-    for (bool is_complete = false; !is_complete;) {
-        CLUSPORT_NOTIFICATION *n;
-        DWORD error = ClusportGetNotification(port, 0, &n);
-        is_complete = ClusportGetPosition(port, &position) == ERROR_SUCCESS;
-        if (error == WAIT_TIMEOUT && is_complete)
-            break;
-        if (error == WAIT_TIMEOUT)
-            error = ClusportGetNotification(port, SNAPSHOT_WAIT_MS, &n);
-        if (error != ERROR_SUCCESS)
-            return error;
-        if (n->fInitial) {
-            revision = n->ullRevision;
-            add_listed_event(objects, n);
-        } else if (n->ullRevision) { /* an empty list holds until the first change */
-            revision = MIN(revision, n->ullRevision - 1);
-        } else if (strcmp(n->pszKind, "port.stale") == 0) {
-            json_put(head, "stale", json_true());
-            json_put(head, "stale_reason", json_wide(n->NewValue.pData));
-        } else { /* "port.lost" */
-            error = ERROR_CAN_NOT_COMPLETE;
-        }
-        ClusportFreeNotification(n);
-        if (error != ERROR_SUCCESS)
-            return error;
-    }
-    revision = MIN(revision, position.ullRevision);
-    json_put(head, "revision", json_integer((json_int_t)revision));
-    json_put(head, "since",
-             json_take_text(
-                 formatted_text("%llu@%s", (unsigned long long)revision, position.szHistory)));
-    return ERROR_SUCCESS;
-}
-
-/* Returns the malloc'ed document. */
-static char *format_object_list(json_t *head, json_t *objects)
-{
-    _cleanup_(buffer_fini) struct buffer json = {};
-    const char *id, *key;
-    json_t *object, *value;
-    json_begin(&json, '{');
-    json_object_foreach (head, key, value) {
-        json_key(&json, key);
-        json_put_value(&json, value);
-    }
-    json_key(&json, "objects");
-    json_begin(&json, '[');
-    json_object_foreach (objects, id, object) {
-        json_begin(&json, '{');
-        json_object_foreach (object, key, value) {
-            json_key(&json, key);
-            json_put_raw(&json, json_string_value(value), json_string_length(value));
-        }
-        json_end(&json, '}');
-    }
-    json_end(&json, ']');
-    json_end(&json, '}');
-    struct buffer text = {};
-    json_append_printable(&text, json.data, json.size, true);
-    buffer_append(&text, "\n", sizeof("\n"));
-    return or_exit(buffer_failed(&json) || buffer_failed(&text) ? NULL : text.data);
-}
-
-/* Returns NULL, or a malloc'ed message for the client. */
-static char *read_objects_query(struct MHD_Connection *connection, struct selection_options *words)
-{
-    char *why =
-        query_read(connection, (struct query_parameter[]){{"object", .list = &words->objects},
-                                                          {"group", .list = &words->groups},
-                                                          {"type", .list = &words->types},
-                                                          {0}});
-    if (!why && selection_find_bad_object(words))
-        why = or_exit(strdup(QUERY_BAD_OBJECT));
-    /* An empty list would pass for an answer. */
-    for (int i = 0; !why && i < words->objects.count; i++) {
-        const char *object = words->objects.items[i];
-        if (strstr(object, "registry") == object || strstr(object, "quorum") == object)
-            why = formatted_text("'%.*s' is in no list; use /api/v1/events?initial=1",
-                                 (int)strcspn(object, "/"), object);
-    }
-    return why;
+    return result == OBJECTS_UNCHANGED && wait_ms < CONCLUSIVE_WAIT_MS
+               ? read_objects_for_request(request, true)
+               : result;
 }
 
 enum MHD_Result send_api_objects(struct MHD_Connection *connection)
 {
-    struct selection_options words = {};
-    char *why = read_objects_query(connection, &words);
+    const char *tags = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "If-None-Match");
+    struct objects_request request = {.connection = connection, .tags = tags ? tags : ""};
+    enum objects_wait result;
+    double wait_ms;
+    char *why = read_objects_query(&request, &wait_ms);
     if (why)
         return query_refuse(connection, why);
-    _cleanup_free_ char *kinds = list_snapshot_kinds();
-    const CLUSPORT_FILTER filter = {
-        .cbSize = sizeof(filter), .pszKinds = kinds, .pSelection = selection_from_options(&words)};
-    const CLUSPORT_OPTIONS options = {
-        .cbSize = sizeof(options), .fSnapshot = TRUE, .dwFormat = CLUSPORT_FORMAT_JSON};
-    json_auto_t *objects = or_exit(json_object());
-    json_auto_t *head = or_exit(json_pack("{s:i, s:b}", "version", 1, "stale", false));
-    HCHANGE port = NULL;
-    HCLUSTER cluster = OpenCluster(NULL);
-    DWORD error =
-        cluster ? ClusportCreatePort(cluster, &filter, 1, &options, &port) : GetLastError();
-    if (error == ERROR_SUCCESS)
-        error = read_listed_objects(port, head, objects);
-    const enum MHD_Result result =
-        error == ERROR_SUCCESS ? send_http_text(connection, MHD_HTTP_OK, "application/json",
-                                                format_object_list(head, objects))
-        : error == ERROR_INVALID_PARAMETER ? query_refuse(connection, error_text(error))
-                                           : send_http_unavailable(connection, error);
-    if (port)
-        CloseClusterNotifyPort(port);
-    CloseCluster(cluster);
-    return result;
+    if (wait_ms < 1) {
+        result = read_objects_for_request(&request, tags || wait_ms >= 0);
+    } else if (connections_take_reader_slot()) {
+        result = wait_for_other_objects(&request, (DWORD)wait_ms);
+        connections_release_reader_slot();
+    } else {
+        return send_http_error(connection, MHD_HTTP_SERVICE_UNAVAILABLE, TOO_MANY_WAITING);
+    }
+    if (result == OBJECTS_UNCHANGED)
+        result = answer_objects_request(&request, MHD_HTTP_NOT_MODIFIED,
+                                        objects_response_create_unchanged(request.digest));
+    return result == OBJECTS_ANSWERED ? MHD_YES : MHD_NO;
 }

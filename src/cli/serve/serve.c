@@ -20,6 +20,7 @@
 #include "cli/serve/local_user.h"
 #include "cli/serve/metrics.h"
 #include "cli/serve/passwords.h"
+#include "cli/serve/shared_port.h"
 #include "cli/serve/stream.h"
 #include "cli/serve/tls.h"
 #include "cli/session/connection.h"
@@ -28,7 +29,7 @@
 
 /* clusport-serve is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client
  * that only reads. Each connection has a thread. Its request goes from listener.c to routes.c, and
- * from there to documents.c, events.c or balancer.c. */
+ * from there to documents.c, objects.c, events.c or balancer.c. */
 
 #define MAX_LISTENERS 8
 
@@ -103,19 +104,20 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     /* Older versions of libmicrohttpd leave this to the program if they use TLS. */
     signal(SIGPIPE, SIG_IGN);
     complain_without_waiting();
-    const struct connection_limits limits = connections_set_limits();
+    const int max_connections = connections_set_limits();
     _cleanup_close_ int end = eventfd(0, EFD_CLOEXEC); /* is readable from the signal on */
     if (end < 0 || !passwords_watch() || !balancer_start(cli) || !metrics_start(cli, end))
         return cli_fail(cli, 0, "cannot start: %s", strerror(errno));
     local_user_allow(&a->allowed);
-    streams_configure(limits.readers, end, cli->host || cli->name);
+    streams_configure(end, cli->host || cli->name);
+    shared_ports_configure(end);
 
     struct http_listener listeners[MAX_LISTENERS] = {0};
     bool is_listening = true;
     for (int i = 0; i < a->places.count && is_listening; i++) {
         listeners[i].where = a->places.items[i];
         listeners[i].has_login = a->passwords || a->tls.client_authority;
-        is_listening = listener_start(cli, &listeners[i], a->tls.certificate, limits.connections);
+        is_listening = listener_start(cli, &listeners[i], a->tls.certificate, max_connections);
     }
     if (is_listening) {
         announce_listeners(cli, a, listeners);

@@ -3,7 +3,6 @@
 
 #include <poll.h>
 #include <pthread.h>
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -12,6 +11,7 @@
 #include "base/json_write.h"
 #include "base/macro.h"
 #include "cli/requests/deadline.h"
+#include "cli/serve/connections.h"
 #include "cli/text/text.h"
 
 #define STALLED_S 30 /* a reader that accepts nothing for this long is closed */
@@ -40,29 +40,14 @@ struct stream {
 };
 
 static struct {
-    int max_readers, end;
+    int end;
     bool is_cluster_elsewhere;
-    atomic_int readers;
 } streams;
 
-void streams_configure(int max_readers, int end, bool is_cluster_elsewhere)
+void streams_configure(int end, bool is_cluster_elsewhere)
 {
-    streams.max_readers = max_readers;
     streams.end = end;
     streams.is_cluster_elsewhere = is_cluster_elsewhere;
-}
-
-bool stream_take_place(void)
-{
-    if (streams.readers++ < streams.max_readers)
-        return true;
-    streams.readers--;
-    return false;
-}
-
-void stream_leave_place(void)
-{
-    streams.readers--;
 }
 
 /* ---- messages: these functions append to the stream's text ---- */
@@ -240,7 +225,7 @@ static void on_stream_ended(void *argument)
     CloseCluster(s->cluster);
     buffer_fini(&s->text);
     free(s);
-    stream_leave_place();
+    connections_release_reader_slot();
 }
 
 /* The malloc'ed *ret_warning may be set after a failure too. */

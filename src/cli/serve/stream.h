@@ -21,10 +21,7 @@ struct stream_request {
 
 /* Sets what applies to all streams, before the first one. They end when the descriptor `end` is
  * readable. */
-void streams_configure(int max_readers, int end, bool is_cluster_elsewhere);
-/* Reserves one of the limited reader slots. Returns false if none is free. */
-bool stream_take_place(void);
-void stream_leave_place(void);
+void streams_configure(int end, bool is_cluster_elsewhere);
 /* Creates the response, which then owns the cluster handle and the reader slot. Returns
  * ERROR_SUCCESS, or the error from creating the port. */
 DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster,
