@@ -11,4 +11,8 @@
 #define PROGRESS_BLOCKED "blocked"
 #define PROGRESS_OVERTAKEN "overtaken"
 
+/* These are parts of ClusportPartDetail by which `clusport apply` knows a resource's condition. */
+#define DETAIL_IN_MAINTENANCE "in maintenance: it is not checked"
+#define DETAIL_OF_LOSS "has not checked it yet"
+
 #endif

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
+#include "change/progress.h"
 #include "model/internal.h"
+#include "model/shown_state.h"
 
 #include <errno.h>
 
@@ -204,8 +206,7 @@ uint32_t handle_set_maintenance(struct model *m, const struct model_command *in)
     CHECKED(m);
     r->in_maintenance = is_on;
     object_touch(m, &r->o);
-    object_set_state(m, &r->o, r->o.state, is_on ? "in maintenance: it is not checked" : NULL,
-                     REASON_NONE);
+    object_set_state(m, &r->o, r->o.state, is_on ? DETAIL_IN_MAINTENANCE : NULL, REASON_NONE);
     return ERR_SUCCESS;
 }
 
@@ -229,7 +230,18 @@ void model_record_group(struct model *m, const struct resource *r, const struct 
     resource_change_group(m, (struct resource *)r, (struct group *)g);
 }
 
-/* Moves a resource to another group, with its whole dependency tree. */
+static bool are_resources_offline(const struct pointer_list *resources)
+{
+    for (size_t i = 0; i < resources->count; i++) {
+        const struct object *o = resources->items[i];
+        if (o->state != RESOURCE_OFFLINE || object_shown_state(o) != RESOURCE_OFFLINE)
+            return false;
+    }
+    return true;
+}
+
+/* Moves a resource to another group, with its whole dependency tree. Only offline resources can
+ * change their node that way. */
 uint32_t handle_change_resource_group(struct model *m, const struct model_command *in)
 {
     struct resource *r = object_find(m, OBJECT_RESOURCE, in->object_id);
@@ -241,14 +253,13 @@ uint32_t handle_change_resource_group(struct model *m, const struct model_comman
     struct group *from = r->group;
     if (from == to)
         return ERR_ALREADY_EXISTS;
-    if (from->owner != to->owner && !from->is_unplaced && !to->is_unplaced)
+    _cleanup_(list_fini) struct pointer_list tree = {0};
+    if (dependency_closure(r, BOTH, &tree) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    const bool changes_node = from->owner != to->owner && !from->is_unplaced && !to->is_unplaced;
+    if (changes_node && !are_resources_offline(&tree))
         return ERR_HOST_NODE_NOT_GROUP_OWNER;
     CHECKED(m);
-    _cleanup_(list_fini) struct pointer_list tree = {0};
-    if (dependency_closure(r, BOTH, &tree) < 0) {
-        m->failed = true;
-        return ERR_NOT_ENOUGH_MEMORY;
-    }
     for (size_t i = 0; i < tree.count; i++)
         resource_change_group(m, tree.items[i], to);
     group_refresh(m, from, REASON_NONE);

@@ -230,11 +230,10 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
         break;
     case ERR_HOST_NODE_NOT_GROUP_OWNER:
         if (r)
-            buffer_printf(
-                b,
-                "both groups must be on the same node; move one first: clusport group move "
-                "'%s' --node NODE",
-                r->group->o.name);
+            buffer_printf(b,
+                          "the groups are on different nodes; take '%s' offline first, and all "
+                          "resources that dependencies tie to it",
+                          r->o.name);
         break;
     case ERR_INVALID_PARAMETER:
     case ERR_INVALID_DATA:

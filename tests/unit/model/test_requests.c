@@ -690,15 +690,17 @@ static void test_rules_of_the_start_order(void **state)
     expect_earlier_groups(f, "web", "g2 ");
 }
 
-static void test_a_resource_changes_only_to_a_group_on_its_node(void **state)
+static void test_only_an_offline_resource_changes_to_a_group_on_another_node(void **state)
 {
     struct fixture *f = *state;
 
     STEP(f, 0, NODE_SEEN, .object_id = "2", .name = "n2");
     STEP(f, 0, CREATE_GROUP, .new_id = "g", .name = "there", .actor.node = "n2");
+    STEP(f, 0, CHANGE_RESOURCE_GROUP, .object_id = "a", .parent_id = "there");
+    STEP(f, 0, CHANGE_RESOURCE_GROUP, .object_id = "a", .parent_id = "web");
+    record_state(f, "a", RESOURCE_ONLINE_PENDING);
     STEP(f, ERR_HOST_NODE_NOT_GROUP_OWNER, CHANGE_RESOURCE_GROUP, .object_id = "a",
          .parent_id = "there");
-    record_state(f, "a", RESOURCE_ONLINE_PENDING);
     STEP(f, ERR_INVALID_STATE, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "1");
     STEP(f, 0, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "2");
     STEP(f, ERR_CLUSTER_NODE_NOT_FOUND, REMOVE_POSSIBLE_OWNER, .object_id = "a", .parent_id = "2");
@@ -737,7 +739,7 @@ int main(void)
         STRICT_TEST(test_only_providers_that_come_or_go_have_an_event),
         STRICT_TEST(test_each_missing_object_has_its_code),
         STRICT_TEST(test_rules_of_the_start_order),
-        STRICT_TEST(test_a_resource_changes_only_to_a_group_on_its_node),
+        STRICT_TEST(test_only_an_offline_resource_changes_to_a_group_on_another_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
