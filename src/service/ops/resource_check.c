@@ -10,7 +10,9 @@
 
 /* Tells a client whether an object would be accepted and complete, before it creates it. */
 
-uint32_t check_new_resource(const struct node_question *q, struct buffer *answer)
+/* A flaw that only the agent can confirm is dropped unless `may_run_agent`. */
+static uint32_t find_flaw_of_new_resource(const struct node_question *q, bool may_run_agent,
+                                          struct buffer *answer)
 {
     _cleanup_(completeness_fini) struct completeness c = {0};
     _cleanup_free_ char *definition = strndup(q->input, q->input_size);
@@ -24,11 +26,16 @@ uint32_t check_new_resource(const struct node_question *q, struct buffer *answer
         q->options->use_pacemaker ? COMPLETE_FOR_PACEMAKER : COMPLETE_FOR_EMBEDDED;
     if (!definition || completeness_examine(&agents, &question, rules, &c) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    if (c.needs_agent)
+    if (c.needs_agent && may_run_agent)
         completeness_ask_agent(&agents, &question, &c);
-    if (c.flaw)
+    if (c.flaw && !c.needs_agent)
         buffer_append(answer, c.flaw, strlen(c.flaw));
     return ERR_SUCCESS;
+}
+
+uint32_t check_new_resource(const struct node_question *q, struct buffer *answer)
+{
+    return find_flaw_of_new_resource(q, true, answer);
 }
 
 struct resource_check {
@@ -64,20 +71,38 @@ static uint32_t copy_type_definition(const struct request *r, const char *name, 
     return *ret ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
 }
 
+/* No agent runs for a user who may not configure. Such a user learns of a flaw that is certain
+ * without the agent, and otherwise that the check is not allowed. */
+static uint32_t check_resource_without_agent(struct request *r, struct node_question q)
+{
+    _cleanup_(buffer_fini) struct buffer flaw = {};
+    q.options = r->service->options;
+    const uint32_t code = find_flaw_of_new_resource(&q, false, &flaw);
+    if (code || flaw.size == 0)
+        return code ? code : request_check_access(r, ACCESS_ALL);
+    request_explain(r, "the resource %.*s", (int)flaw.size, (const char *)flaw.data);
+    return ERR_INVALID_STATE;
+}
+
 PRIVATE_OPERATION(CheckResource)
 {
     _cleanup_(property_table_fini) struct property_table properties = {0};
     _cleanup_free_ char *definition = NULL;
-    uint32_t code = request_check_access(r, ACCESS_ALL);
-    if (!code)
-        code = copy_type_definition(r, a->type_name, &definition);
+    const bool may_run_agent = r->client->access >= ACCESS_ALL;
+    uint32_t code = copy_type_definition(r, a->type_name, &definition);
     if (code)
-        return code;
+        return may_run_agent ? code : request_check_access(r, ACCESS_ALL);
     if (a->private_.data && a->private_.size > 0) {
         const int error = property_list_decode(a->private_.data, a->private_.size, &properties);
         if (error < 0)
             return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_DATA;
     }
+    const struct node_question q = {.code = CHECK_NEW_RESOURCE,
+                                    .properties = properties,
+                                    .input = definition,
+                                    .input_size = strlen(definition)};
+    if (!may_run_agent)
+        return check_resource_without_agent(r, q);
     const struct node *own = model_node(request_model(r), r->service->options->node_name);
     if (!own)
         return ERR_CLUSTER_NODE_NOT_READY;
@@ -85,10 +110,6 @@ PRIVATE_OPERATION(CheckResource)
     if (!c)
         return ERR_NOT_ENOUGH_MEMORY;
     *c = (struct resource_check){.call.answered = on_resource_checked, .request = r};
-    const struct node_question q = {.code = CHECK_NEW_RESOURCE,
-                                    .properties = properties,
-                                    .input = definition,
-                                    .input_size = strlen(definition)};
     code = node_ask(r, own, &q, &c->call);
     return code ? code : REQUEST_PENDING;
 }
@@ -117,7 +138,8 @@ static uint32_t check_list_of_draft(struct request *r, const struct object *draf
     return code;
 }
 
-/* An agent becomes a type with its first resource, and then demands nothing of the values. */
+/* An agent becomes a type with its first resource, and then demands nothing of the values. The
+ * answer tells nothing of existing values and runs no agent, so read-only users get it too. */
 PRIVATE_OPERATION(CheckCreation)
 {
     const struct model *m = request_model(r);
@@ -134,10 +156,9 @@ PRIVATE_OPERATION(CheckCreation)
                                           type ? (struct resource_type *)type : &future,
                                       .verified = true};
     const struct object *draft = *a->type_name ? &resource.o : &group.o;
-    uint32_t code = request_check_access(r, ACCESS_ALL);
-    if (code || !model_cluster(m))
-        return code ? code : ERR_CLUSTER_NODE_NOT_READY;
-    code = creation_check_name(m, draft->type, a->name);
+    if (!model_cluster(m))
+        return ERR_CLUSTER_NODE_NOT_READY;
+    uint32_t code = creation_check_name(m, draft->type, a->name);
     _cleanup_free_ char *reason =
         code ? explain_limit(&(struct model_command){.kind = COMMAND_CREATE_GROUP}, code) : NULL;
     if (reason)

@@ -24,7 +24,7 @@ static const char commands[] =
     "AddGroupSetDependency RemoveGroupSetDependency AddGroupToGroupSetDependency "
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
     "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
-    "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure CheckCreation ReportListener "
+    "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure ReportListener "
     "SetProperties "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
