@@ -46,12 +46,36 @@ class Apply(Commits, Nodes):
         until(lambda: self.attempt_command("apply", "--dry-run", "-", input="\n".join([*lines, "# end\n"])).returncode == 3)
         return self.apply(3, lines, "--dry-run")
 
+    def test_what_other_tools_have_set_is_named_and_stays(self):
+        lines = [GROUP, self.app("server"), "clusport group owners web node1", "clusport resource owners --any server"]
+        self.apply(0, [*lines, ONLINE])
+        self.assertEqual(self.apply(0, lines, "--dry-run"), "nothing differs\n")
+        self.pcs("resource", "ban", "server", "node3")
+        self.pcs("resource", "update", "server", "op", "monitor", "interval=60s", "on-fail=block")
+        until(lambda: len(self.plan(0, lines, "--dry-run")["other_tools"]) >= 2)
+        before = self.epoch()
+        self.assertRegex(self.apply(0, lines), "not on node3.*\n.*on-fail=block.*\nnothing else differs")
+        self.assertEqual(self.epoch(), before)
+
+    def test_an_offline_resource_moves_to_a_group_on_another_node(self):
+        def site(group):
+            return [GROUP, "clusport group create other", "clusport group owners web node1", "clusport group owners other node2",
+                    ONLINE, "clusport group online other", self.app("a"), self.app("b", group="other"), self.app("worker", group=group)]
+        self.addCleanup(self.apply, 0, ["clusport group delete other --recursive"], "--prune")
+        self.apply(0, site("web"))
+        self.assertIn("resource move", self.apply(1, site("other")))
+        self.assertIn("offline first", self.attempt_command("resource", "move", "worker", "--group", "other").stderr)
+        self.command("resource", "offline", "worker", "--wait")
+        self.command("resource", "move", "worker", "--group", "other")
+        self.change(site("other"), ["worker 1"])
+        self.assertEqual([self.field("group", name, "owner") for name in ("web", "other")], ["node1", "node2"])
+
     def test_a_member_without_its_colocation_is_brought_back(self):
         lines = [GROUP, self.app("db"), self.app("server"), depend("server", "db")]
         self.apply(0, [*lines, ONLINE])
         home = self.field("group", "web", "owner")
         self.pcs("constraint", "location", "server", "prefers", f"{self.others(home)[0]}=10")
-        self.assertEqual(self.apply(0, lines, "--dry-run"), "nothing differs\n")
+        self.assertRegex(self.apply(0, lines, "--dry-run"), "^left alone: constraint of resource 'server'.*\nnothing else differs\n$")
         self.pcs("constraint", "delete", "clusapi-with-server")
         self.assertRegex(self.await_drift(lines), "restore .*: colocation with its group")
         self.assertIn("would move 'server'", self.apply(1, lines, "--safe"))

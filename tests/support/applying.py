@@ -15,6 +15,7 @@ APPLICATION = """echo "$1 $2" >>"${0%/*}/starts"
 [ "$2" != broken ] && exec sleep 9000"""
 GROUP = "clusport group create --or-update web"
 ONLINE = "clusport group online web"
+PROMPTLY = ["--min-uptime", "0"]
 
 
 def depend(name, provider):
@@ -43,7 +44,7 @@ class Applying:
     def apply(self, code, lines, *options):
         """`lines` is a whole file, or a list that gets an end line. Returns both outputs."""
         text = lines if isinstance(lines, str) else "\n".join([*lines, "# end\n"])
-        result = self.attempt_command("apply", "--timeout", f"{2 * LIMIT}s", *options, "-", input=text)
+        result = self.attempt_command("apply", "--timeout", f"{2 * LIMIT}s", *PROMPTLY, *options, "-", input=text)
         self.assertEqual(result.returncode, code, f"{text}\n{result.stdout}{result.stderr}")
         return result.stdout + result.stderr
 
@@ -54,6 +55,19 @@ class Applying:
         return (f"clusport resource create --or-update {name} --group {group} --type "
                 f"'Generic Application' 'CommandLine={self.program} {name} {version}' {more}")
 
+    def spawn_apply(self, lines, *options):
+        """Returns a running apply, whose two outputs are one."""
+        path = f"{self.folder}/spawned"
+        write(path, "\n".join([*lines, "# end\n"]))
+        process = subprocess.Popen([CLUSPORT, "apply", *options, path], env=self.variables, text=True,
+                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.addCleanup(process.communicate)
+        self.addCleanup(process.kill)
+        return process
+
+    def states(self, *names):
+        return [self.field("resource", name, "state") for name in names]
+
     def take_starts(self):
         starts = read(f"{self.folder}/starts").splitlines()
         write(f"{self.folder}/starts", "")
@@ -63,7 +77,7 @@ class Applying:
         """The plan foresees exactly these starts, they happen in this order, and no drift stays."""
         self.take_starts()
         actions = self.plan(3, lines, "--dry-run", *options)["actions"]
-        self.assertCountEqual([a["resource"] for a in actions if a["action"] != "stop"],
+        self.assertCountEqual([a["resource"].lower() for a in actions if a["action"] != "stop"],
                               [start.split()[0] for start in starts])
         self.assertTrue(self.plan(0, lines, *options)["changed"])
         self.assertEqual(self.take_starts(), starts)
@@ -133,6 +147,100 @@ class Commits(Applying):
         self.apply(0, [GROUP, self.app("db"), self.app("server"), depend("server", "db"), ONLINE])
         self.change([GROUP, self.app("db", 2), self.app("cache"), self.app("server"),
                      depend("cache", "db"), depend("server", "cache")], ["db 2", "cache 1", "server 1"])
+
+    def test_a_leftover_restarts_with_its_provider(self):
+        self.apply(0, [GROUP, self.app("db"), self.app("server"), self.app("old"), ONLINE,
+                       depend("server", "db"), depend("old", "server")])
+        lines = [GROUP, self.app("db", 2), self.app("pool"), self.app("server"), depend("pool", "db"), depend("server", "pool")]
+        self.take_starts()
+        self.assertCountEqual([(a["action"], a["resource"]) for a in self.plan(0, lines)["actions"]],
+                              [("restart", "db"), ("start", "pool"), ("restart", "server"), ("restart", "old")])
+        self.assertEqual(self.take_starts(), ["db 2", "pool 1", "server 1", "old 1"])
+
+    def test_a_replacement_starts_after_the_leftover_has_stopped(self):
+        def listener(name):  # the lock is like a port
+            return self.app(name, more="RestartAction=0").replace("CommandLine=", f"CommandLine=flock -nF {self.folder}/port ")
+        self.apply(0, [GROUP, listener("site"), self.app("cache"), self.app("server"), depend("server", "cache"), ONLINE])
+        self.change([GROUP, listener("shop"), self.app("store"), self.app("server"), depend("server", "store")],
+                    ["store 1", "shop 1"], "--prune")
+        self.change([GROUP, listener("blog")], ["blog 1"], "--prune")
+
+    def test_a_waiting_run_deletes_nothing_after_a_revert(self):
+        good = [GROUP, self.app("server", more="CheckCommand=true"), self.app("worker"), ONLINE]
+        self.apply(0, good)
+        self.take_starts()
+        waiting = self.spawn_apply([GROUP, self.app("server", 2, f"'CheckCommand=test -e {self.folder}/ready'")], "--prune", *PROMPTLY)
+        until(lambda: "server 2" in read(f"{self.folder}/starts"))
+        self.addCleanup(os.remove, f"{self.folder}/ready")
+        waiting.send_signal(signal.SIGSTOP)
+        write(f"{self.folder}/ready", "")
+        self.apply(0, good, "--prune")
+        waiting.send_signal(signal.SIGCONT)
+        self.assertIn("not deleted: resource 'worker'", waiting.communicate(timeout=3 * LIMIT)[0])
+        self.assertEqual((waiting.returncode, self.states("server", "worker")), (3, ["Online", "Online"]))
+
+    def test_a_crash_after_the_start_deletes_nothing(self):
+        self.apply(0, [GROUP, self.app("server"), self.app("old"), ONLINE])
+        self.take_starts()
+        waiting = self.spawn_apply([GROUP, self.app("server", 2, "RestartAction=0")], "--prune", "--min-uptime", "1h")
+        until(lambda: "server 2" in read(f"{self.folder}/starts") and self.states("server") == ["Online"])
+        self.command("resource", "fail", "server")
+        self.assertRegex(waiting.communicate(timeout=3 * LIMIT)[0], "(?s)'server' failed.*not deleted: resource 'old'")
+        self.assertEqual((waiting.returncode, self.states("old")), (3, ["Online"]))
+        self.apply(0, [GROUP, self.app("server", 3)], "--prune", "--min-uptime", "200ms")
+
+    def test_a_failing_group_holds_up_no_other(self):
+        other = ["clusport group create other", "clusport group online other", self.app("stays", group="other")]
+        self.addCleanup(self.apply, 0, ["clusport group delete other --recursive"], "--prune")
+        lines = [GROUP, self.app("server", "broken", "RestartAction=0 CheckCommand=false"), ONLINE, *other]
+        self.apply(3, [*lines, self.app("old"), self.app("retired", group="other")])
+        self.assertEqual([o["name"] for o in self.plan(3, lines, "--prune")["not_deleted"]], ["old"])
+        self.assertEqual(self.field("group", "other", "resources"), ["stays"])
+
+    def test_maintenance_holds_off_restarts_and_deletions(self):
+        def site(db, server):
+            return [GROUP, self.app("db", db), self.app("server", server), depend("server", "db")]
+        self.apply(0, [*site(1, 1), self.app("old"), ONLINE])
+        self.command("resource", "maintenance", "server", "on")
+        try:
+            self.take_starts()
+            self.assertIn("in maintenance", self.apply(1, [*site(1, 1), "clusport resource offline db"]))
+            self.assertRegex(self.apply(0, site(2, 2), "--prune"), "warning: .* old properties .*: db, server")
+            self.assertEqual(self.plan(3, site(2, 2), "--dry-run", "--prune")["actions"], [])
+            self.assertEqual((self.take_starts(), self.states("old")), ([], ["Online"]))
+        finally:
+            self.command("resource", "maintenance", "server", "off")
+        self.apply(0, site(2, 2), "--prune")
+        until(lambda: read(f"{self.folder}/starts").splitlines() == ["db 2", "server 2"])
+
+    def test_a_rename_interrupts_nothing(self):
+        def renamed(name, old, group):
+            return self.app(old, group=group).replace(f" {old} ", f" {name} ", 1)
+        self.addCleanup(self.apply, 0, ["clusport group delete shop --recursive"], "--prune")
+        self.apply(0, [GROUP, self.app("db"), self.app("server"), depend("server", "db"), ONLINE])
+        lines = ["clusport group rename web shop", "clusport resource rename db data", "clusport resource rename data store",
+                 "clusport resource rename server Server", "clusport group create shop",
+                 renamed("store", "db", "shop"), renamed("Server", "server", "shop"), depend("Server", "store")]
+        self.assertIn("update resource 'store'\n  name: db -> store\n", self.apply(3, lines, "--dry-run"))
+        self.change(lines, [], "--prune", "--safe")
+        self.assertCountEqual(self.field("group", "shop", "resources"), ["Server", "store"])
+        self.change(["clusport group rename shop web", "clusport resource rename store db", GROUP, self.app("db", 2),
+                     renamed("Server", "server", "web"), depend("Server", "db")], ["db 2", "server 1"])
+
+    def test_a_scope_owns_the_groups_with_such_names(self):
+        self.apply(0, [GROUP, self.app("server"), ONLINE, "clusport group create WEB-old", "clusport group online WEB-old",
+                       self.app("old", group="WEB-old"), "clusport group create other"])
+        self.addCleanup(self.command, "group", "delete", "other")
+        lines = [GROUP, self.app("server")]
+        self.apply(0, lines, "--dry-run", "--prune")
+        self.assertIn("left over: group 'WEB-old'", self.apply(3, lines, "--dry-run", "--scope", "web*"))
+        self.assertIn("'web' is outside the scope", self.apply(1, lines, "--prune", "--scope", "web-*"))
+        self.assertIn("no line creates it", self.apply(1, [*lines, "clusport group depend web WEB-old"], "--scope", "web*"))
+        self.change(lines, [], "--prune", "--scope", "web*")
+        self.assertEqual([(c["kind"], c["name"]) for c in self.plan(3, [], "--dry-run", "--prune", "--scope", "*")["changes"]
+                          if c["kind"] == "group" and c["name"] in ("Cluster Group", "other")], [("group", "other")])
+        self.change([], [], "--prune", "--scope", "web")
+        self.assertEqual([self.attempt_command("group", "show", name).returncode for name in ("web", "WEB-old", "other")], [1, 1, 0])
 
     def test_a_resource_takes_the_place_of_another(self):
         # A Dummy's file is like an address: the stop of one resource takes it from all.
@@ -207,7 +315,7 @@ class Commits(Applying):
             path = f"{self.folder}/site"
             write(path, "\n".join([*site(n), "# end\n"]))
             revision = json.loads(self.command("status", "--format", "json"))["revision"]
-            with subprocess.Popen([CLUSPORT, "apply", "--prune", path], env=self.variables,
+            with subprocess.Popen([CLUSPORT, "apply", "--prune", *PROMPTLY, path], env=self.variables,
                                   stdout=subprocess.DEVNULL) as process:
                 self.command("watch", "--since", str(revision), "--count", str(n))
                 process.send_signal(signal.SIGKILL)

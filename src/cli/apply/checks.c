@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/checks.h"
 
+#include "base/text.h"
 #include "cli/apply/effects.h"
 #include "cli/objects/last_error.h"
 #include "cli/objects/object.h"
@@ -22,7 +23,7 @@ enum preview_use {
 static struct plan_object *find_previewed_restart(const struct plan *p, const json_t *action)
 {
     return json_has_text(action, "action", "restart")
-               ? map_get(p->resources_by_name, json_text_field(action, "resource"))
+               ? plan_find_present(p, CLI_RESOURCE, json_text_field(action, "resource"))
                : NULL;
 }
 
@@ -31,11 +32,23 @@ static bool follows_previewed_provider(const struct plan *p, const struct plan_o
 {
     for (size_t i = 0; r->present && i < r->present->providers.count; i++) {
         const struct plan_object *old =
-            map_get(p->resources_by_name, r->present->providers.items[i]);
+            plan_find_present(p, CLI_RESOURCE, r->present->providers.items[i]);
         if (old && old->is_previewed)
             return true;
     }
     return false;
+}
+
+/* `r` is NULL for a resource outside the files' groups. */
+static void add_other_action(struct plan *p, const char *action, struct plan_object *r,
+                             const json_t *previewed)
+{
+    if (r)
+        r->may_restart |= strcmp(action, "stop") != 0;
+    json_push(p->other_actions,
+              json_pack("{s:s, s:s, s:s}", "action", action, "resource",
+                        r ? r->name : json_text_field(previewed, "resource"), "group",
+                        r ? r->group->name : json_text_field(previewed, "group")));
 }
 
 static void keep_previewed_actions(struct plan *p, const json_t *preview, enum preview_use use)
@@ -49,12 +62,13 @@ static void keep_previewed_actions(struct plan *p, const json_t *preview, enum p
             r->is_previewed = true;
     }
     JSON_FOREACH (action, json_object_get(preview, "actions")) {
-        struct plan_object *r = map_get(p->resources_by_name, json_text_field(action, "resource"));
+        struct plan_object *r =
+            plan_find_present(p, CLI_RESOURCE, json_text_field(action, "resource"));
         const bool is_restart = json_has_text(action, "action", "restart");
-        if (r && r->wanted && use == USE_FOR_RESTART && is_restart)
+        if (r && use == USE_FOR_RESTART && is_restart)
             r->restarts_itself |= is_reconfigured(r) || !follows_previewed_provider(p, r);
         else if (!r || (!r->stops && (!r->wanted || use != USE_FOR_STATE)))
-            json_array_append(p->other_actions, action);
+            add_other_action(p, json_text_field(action, "action"), r, action);
     }
 }
 
@@ -62,11 +76,14 @@ static void keep_previewed_actions(struct plan *p, const json_t *preview, enum p
 static int judge_planned_request(struct plan *p, json_t *preview, DWORD error, enum preview_use use,
                                  const char *what)
 {
-    if (preview)
-        keep_previewed_actions(p, preview, use);
-    json_decref(preview);
-    if (preview)
+    json_auto_t *taken = preview;
+    const json_t *refusal = json_object_get(taken, "refusal");
+    if (refusal)
+        return cli_fail(p->cli, 0, "cannot %s: %s", what, json_text_field(refusal, "reason"));
+    if (taken) {
+        keep_previewed_actions(p, taken, use);
         return 0;
+    }
     if (error != ERROR_CAN_NOT_COMPLETE)
         return cli_fail(p->cli, error, "cannot %s", what);
     if (p->cli->request.is_safe)
@@ -93,8 +110,8 @@ static bool is_group_in_motion(const struct plan *p, const struct plan_object *g
     PLAN_FOREACH (r, g->members)
         if (r->is_up && !r->is_online)
             return true;
-    json_auto_t *state =
-        read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, g->name, ClusportPartState);
+    json_auto_t *state = read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
+                                          g->present->name, ClusportPartState);
     return state && strcmp(json_string_value(state), "Pending") == 0;
 }
 
@@ -133,40 +150,101 @@ static void foresee_move_for_owners(struct plan *p, const struct plan_object *ne
         for (size_t i = 0; i < new->owners.count && !may_stay; i++)
             may_stay = strcmp(new->owners.items[i], r->node) == 0;
         if (!may_stay)
-            json_push(p->other_actions, json_pack("{s:s, s:s, s:s}", "action", "move", "resource",
-                                                  r->name, "group", r->group->name));
+            add_other_action(p, "move", r, NULL);
     }
+}
+
+/* Returns the error of a creation with this name and the object's changed properties. */
+static DWORD check_draft_of(const struct plan *p, const struct plan_object *o, const char *name,
+                            bool has_properties)
+{
+    const struct property_arguments none = {};
+    const struct property_arguments *common = has_properties ? &o->common : &none;
+    const struct property_arguments *own = has_properties ? &o->own : &none;
+    _cleanup_free_ WCHAR *wide = wide_from_text(name);
+    _cleanup_free_ WCHAR *type = wide_from_text(o->wanted ? o->wanted->type : NULL);
+    const DWORD r = ClusportCheckCreation(p->cli->cluster, wide, type, common->list,
+                                          common->list_size, own->list, own->list_size);
+    /* Another run may be faster, and a service of release 1.9 answers no read-only user. */
+    return r == ERROR_OBJECT_ALREADY_EXISTS || r == ERROR_ACCESS_DENIED ? ERROR_SUCCESS : r;
 }
 
 static int check_new_object(struct plan *p, const struct plan_object *o)
 {
-    _cleanup_free_ WCHAR *name = wide_from_text(o->name);
-    _cleanup_free_ WCHAR *type = wide_from_text(o->wanted->type);
-    const DWORD r = ClusportCheckCreation(p->cli->cluster, name, type, o->common.list,
-                                          o->common.list_size, o->own.list, o->own.list_size);
-    if (r != ERROR_SUCCESS && r != ERROR_OBJECT_ALREADY_EXISTS) /* another run may be faster */
+    const DWORD r = check_draft_of(p, o, o->name, true);
+    if (r != ERROR_SUCCESS)
         return cli_fail(p->cli, r, "cannot create %s '%s'", object_type_word(o->kind), o->name);
     if (o->group && o->changes_owners)
         foresee_move_for_owners(p, o);
     return o->group ? check_completeness(p, o, &o->own) : 0;
 }
 
-static bool changes_configuration_of_group(const struct plan_object *g)
+/* A read-only user gets no previews, but the same values would be refused for a new object. */
+static int check_present_object_for_reader(struct plan *p, const struct plan_object *o)
+{
+    const DWORD r = o->common.list || o->own.list
+                        ? check_draft_of(p, o, "clusport apply --dry-run", true)
+                        : ERROR_SUCCESS;
+    if (r != ERROR_SUCCESS)
+        return cli_fail(p->cli, r, "cannot change %s '%s'", object_type_word(o->kind), o->name);
+    return o->whole.list ? check_completeness(p, o, &o->whole) : 0;
+}
+
+/* The preview would not know of the group's changes, or of a predecessor that stops first, and it
+ * would start all of the earlier groups. */
+static bool can_preview_start(const struct plan_object *g)
 {
     PLAN_FOREACH (r, g->members)
-        if (r->details || !r->present || r->stops)
-            return true;
-    return g->details;
+        if (r->details || !r->present || r->stops || r->is_late)
+            return false;
+    return !g->details && !g->follows_stopped;
+}
+
+static bool is_starting_disk(const struct plan_object *r)
+{
+    return r->starts && r->wanted && r->group && text_equal(r->wanted->type, "Physical Disk");
+}
+
+/* Whether another user holds a disk does not depend on the group's changes, so its start can always
+ * be previewed, unless the plan changes the disk itself, or may first mount one above it. */
+static bool can_preview_disk_start(const struct plan *p, const struct plan_object *r)
+{
+    if (!is_starting_disk(r) || r->own.list || r->changes_owners || r->is_late ||
+        r->group->follows_stopped)
+        return false;
+    const char *own = find_listed_text(r->present->private_list, "Directory");
+    PLAN_FOREACH (other, p->resources) {
+        if (other == r || !is_starting_disk(other))
+            continue;
+        if (!other->present || other->own.list)
+            return false;
+        const char *above = find_listed_text(other->present->private_list, "Directory");
+        if (own && above && has_text_prefix(own, above))
+            return false;
+    }
+    return true;
+}
+
+static bool has_previewable_start(const struct plan *p, const struct plan_object *o)
+{
+    const struct plan_object *g = o->group ? o->group : o;
+    if (!o->starts || !can_preview_start(g))
+        return can_preview_disk_start(p, o);
+    return starts_as_a_whole(g) == (o == g);
 }
 
 static int check_present_object(struct plan *p, const struct plan_object *o)
 {
-    _cleanup_object_ struct cli_object open = cli_object_find(p->cli->cluster, o->kind, o->name);
+    if (p->present.types.is_reader)
+        return check_present_object_for_reader(p, o);
+    _cleanup_object_ struct cli_object open =
+        cli_object_find(p->cli->cluster, o->kind, o->present->name);
     if (!open.handle)
         return is_leftover_gone(o, GetLastError()) ? 0
                                                    : cli_last_error(p->cli, "cannot open", o->name);
     int exit_code = 0;
-    const struct property_arguments own = o->group ? (struct property_arguments){} : o->own;
+    const struct property_arguments own =
+        o->group && !is_restart_deferred(o) ? (struct property_arguments){} : o->own;
     if (o->common.list || own.list)
         exit_code = check_planned_change(p, &open,
                                          (CLUSPORT_CHANGE){.dwKind = ClusportChangeProperties,
@@ -187,9 +265,7 @@ static int check_present_object(struct plan *p, const struct plan_object *o)
         exit_code = check_completeness(p, o, &o->whole);
     if (exit_code == 0 && o->stops && !(o->group && o->group->stops))
         exit_code = check_planned_state(p, o, &open, ClusportRequestOffline);
-    if (exit_code == 0 && o->starts && !(o->group && starts_as_a_whole(o->group)) &&
-        (o->group || starts_as_a_whole(o)) &&
-        !changes_configuration_of_group(o->group ? o->group : o))
+    if (exit_code == 0 && has_previewable_start(p, o))
         exit_code = check_planned_state(p, o, &open, ClusportRequestOnline);
     return exit_code;
 }
@@ -197,9 +273,13 @@ static int check_present_object(struct plan *p, const struct plan_object *o)
 static int check_planned_objects(struct plan *p, struct plan_list all)
 {
     PLAN_FOREACH (o, all) {
-        const bool has_request = o->common.list || (o->own.list && !o->group) || o->whole.list ||
+        const bool has_request = o->common.list || o->own.list || o->whole.list ||
                                  o->changes_owners || o->starts || o->stops;
         complain_about(plan_place(o));
+        const DWORD r = is_renamed(o) ? check_draft_of(p, o, o->name, false) : ERROR_SUCCESS;
+        if (r != ERROR_SUCCESS)
+            return cli_fail(p->cli, r, "cannot rename %s '%s'", object_type_word(o->kind),
+                            o->present->name);
         const int exit_code = !o->present   ? check_new_object(p, o)
                               : has_request ? check_present_object(p, o)
                                             : 0;
@@ -231,7 +311,8 @@ static int check_start_beside_paused_node(struct plan *p, const struct plan_obje
                               "cannot start resource '%s' on a paused node; `clusport node resume "
                               "NODE` ends that",
                               r->name);
-    _cleanup_object_ struct cli_object g = cli_object_open(p->cli, CLI_GROUP, r->group->name);
+    _cleanup_object_ struct cli_object g =
+        cli_object_open(p->cli, CLI_GROUP, r->group->present->name);
     if (!g.handle)
         return EXIT_ERROR;
     DWORD error = ERROR_SUCCESS;
@@ -274,26 +355,30 @@ static int check_planned_starts(struct plan *p)
 
 /* ---- parameters ---- */
 
-static void warn_of_unmanaged_resources(const struct plan *p)
+static void warn_of_deferred_restarts(const struct plan *p)
 {
     json_auto_t *names = or_exit(json_array());
     PLAN_FOREACH (r, p->resources)
-        if (r->own.list && r->is_up && r->is_unmanaged)
+        if (r->own.list && is_restart_deferred(r))
             json_push(names, json_string(r->name));
     _cleanup_free_ char *some = join_some(names, FEW_NAMES);
     if (json_array_size(names) > 0)
-        cli_note(p->cli,
-                 "warning: these are unmanaged or in maintenance, and keep running with their old "
-                 "properties until that ends, which may restart them: %s",
-                 some);
+        cli_note(
+            p->cli,
+            "warning: these are in maintenance or unmanaged, or such a resource depends on them, "
+            "so they keep running with their old properties until that ends: %s",
+            some);
 }
 
 static int check_planned_parameters(struct plan *p)
 {
-    warn_of_unmanaged_resources(p);
-    DWORD count;
-    _cleanup_free_ CLUSPORT_PARAMETERS *parts = list_planned_parameters(p->resources, true, &count);
-    if (count == 0)
+    _cleanup_free_ CLUSPORT_PARAMETERS *parts =
+        or_exit(calloc(p->resources.count + 1, sizeof(*parts)));
+    DWORD count = 0;
+    PLAN_FOREACH (r, p->resources)
+        if (is_reconfigured(r))
+            parts[count++] = (CLUSPORT_PARAMETERS){r->present->name, r->own.list, r->own.list_size};
+    if (count == 0 || p->present.types.is_reader)
         return 0;
     char *text = NULL;
     const DWORD r = ClusportPreviewReconfigure(p->cli->cluster, parts, count, &text);
@@ -301,6 +386,8 @@ static int check_planned_parameters(struct plan *p)
     const int exit_code =
         judge_planned_request(p, preview, r, USE_FOR_RESTART, "change the private properties");
     LocalFree(text);
+    PLAN_FOREACH (each, p->resources)
+        each->may_restart |= r != ERROR_SUCCESS && is_reconfigured(each);
     return exit_code;
 }
 
@@ -312,5 +399,6 @@ int plan_check(struct plan *p)
     complain_about(NO_PLACE);
     if (exit_code == 0)
         exit_code = check_planned_starts(p);
+    warn_of_deferred_restarts(p);
     return exit_code ? exit_code : check_planned_parameters(p);
 }

@@ -4,8 +4,8 @@
 
 #include "cli/apply/plan.h"
 
-/* Lets the service check or preview each request of the plan, and notes what would restart. That
- * needs an administrator. Returns 0, or an exit code after a message. */
+/* Lets the service check or preview each request of the plan, and notes what would restart. For a
+ * read-only user that is less, and nothing restarts. Returns 0, or an exit code after a message. */
 [[nodiscard]] int plan_check(struct plan *p);
 
 #endif

@@ -4,7 +4,8 @@
 
 #include "cli/apply/plan.h"
 
-/* Finds the differences of all declared objects. Returns 0, or an exit code after a message. */
-[[nodiscard]] int plan_compare(struct plan *p);
+/* Reads the cluster, and finds what differs and what has to start and stop. Returns 0, or an exit
+ * code after a message. The caller calls apply_plan_fini() in both cases. */
+[[nodiscard]] int plan_find_differences(struct plan *p);
 
 #endif

@@ -1,23 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/effects.h"
 
-#include "cli/objects/object.h"
 #include "cli/text/text.h"
+
+bool is_restart_deferred(const struct plan_object *r)
+{
+    return r->is_spared && r->is_up && (r->own.list || r->needs_restart);
+}
 
 bool is_reconfigured(const struct plan_object *r)
 {
-    return r->present && (r->own.list || r->retries || (r->needs_restart && !r->stops));
-}
-
-CLUSPORT_PARAMETERS *list_planned_parameters(struct plan_list resources, bool has_early,
-                                             DWORD *ret_count)
-{
-    CLUSPORT_PARAMETERS *parts = or_exit(calloc(resources.count + 1, sizeof(*parts)));
-    *ret_count = 0;
-    PLAN_FOREACH (r, resources)
-        if (is_reconfigured(r) && (has_early || !r->is_early))
-            parts[(*ret_count)++] = (CLUSPORT_PARAMETERS){r->name, r->own.list, r->own.list_size};
-    return parts;
+    if (!r->present || is_restart_deferred(r))
+        return false;
+    return r->own.list || r->retries || (r->needs_restart && !r->stops);
 }
 
 bool starts_as_a_whole(const struct plan_object *g)
@@ -28,23 +23,43 @@ bool starts_as_a_whole(const struct plan_object *g)
     return g->starts;
 }
 
+bool must_stop_for_deletion(const struct plan_object *r)
+{
+    return r->is_pruned && (r->stops || r->is_up || r->has_failed);
+}
+
 bool is_ready_provider(const struct plan_object *r)
 {
     return (r->is_online && !r->stops) || r->is_early;
 }
 
-bool plan_touches(const struct plan *p, const struct plan_object *o)
+static bool plan_changes(const struct plan_object *o)
 {
-    return o->is_leftover ? p->prunes || o->stops
-                          : !o->present || o->details || o->starts || o->stops || o->retries;
+    return !o->is_leftover && (!o->present || o->details || o->starts || o->stops);
 }
 
-bool plan_touches_group(const struct plan *p, const struct plan_object *g)
+bool plan_changes_group(const struct plan_object *g)
 {
     PLAN_FOREACH (r, g->members)
-        if (plan_touches(p, r))
+        if (plan_changes(r))
             return true;
-    return plan_touches(p, g);
+    return plan_changes(g);
+}
+
+bool plan_touches_group(const struct plan_object *g)
+{
+    PLAN_FOREACH (r, g->members)
+        if (r->is_pruned || r->stops || r->retries)
+            return true;
+    return g->is_pruned || plan_changes_group(g);
+}
+
+bool plan_touches_any_group(const struct plan *p)
+{
+    PLAN_FOREACH (g, p->groups)
+        if (plan_touches_group(g))
+            return true;
+    return false;
 }
 
 static enum wanted_run declared_run(const struct plan_object *o)
@@ -71,6 +86,36 @@ static bool has_all_clauses_with(const struct plan_object *r,
     return true;
 }
 
+bool loses_clause(const struct plan_object *r, bool (*leaves)(const struct plan_object *),
+                  bool (*stays)(const struct plan_object *))
+{
+    for (size_t first = 0; first < r->link_count; first = plan_clause_end(r, first))
+        if (has_clause_with(r, first, leaves) && !has_clause_with(r, first, stays))
+            return true;
+    return false;
+}
+
+/* ---- maintenance ---- */
+
+/* A resource in maintenance keeps running with earlier properties, and so do its providers. These
+ * properties may still need a leftover, so the group keeps its leftovers too. */
+static void respect_maintenance(const struct plan *p, struct plan_object *g)
+{
+    for (size_t i = g->members.count; i-- > 0;) {
+        struct plan_object *r = g->members.items[i];
+        r->is_spared |= r->is_unmanaged && r->is_up;
+        for (size_t k = 0; k < r->link_count; k++)
+            r->links[k].provider->is_spared |= r->is_spared;
+        g->is_spared |= r->is_spared;
+        /* Changed properties may be those that it runs with. */
+        if (r->needs_restart && !r->own.list && !r->is_spared)
+            plan_add_detail(r, json_pack("{s:s}", "part", "restart"));
+    }
+    g->is_pruned = g->is_leftover && p->options.prunes && !g->is_spared;
+    PLAN_FOREACH (r, g->members)
+        r->is_pruned = r->is_leftover && p->options.prunes && !g->is_spared;
+}
+
 /* ---- starts and stops ---- */
 
 static bool is_planned_to_run(const struct plan_object *r)
@@ -88,7 +133,7 @@ static bool will_be_online(const struct plan_object *r)
     return r->runs || (r->is_online && !r->stops);
 }
 
-/* As with `group online`, a group that starts takes those along that it starts after. */
+/* As with `group online`, the groups that a starting group starts after start too. */
 static void decide_running_groups(struct plan *p)
 {
     for (size_t i = p->groups.count; i-- > 0;) {
@@ -101,81 +146,68 @@ static void decide_running_groups(struct plan *p)
     }
 }
 
-static bool comes_up(const struct plan_object *r)
+static bool is_brought_up(const struct plan_object *r)
 {
     return !r->is_up && (r->starts || r->retries || r->resumes);
 }
 
 /* Only a line stops something. Without one, a group that is not wanted stays as it is. */
-static void decide_running_members(const struct plan *p, struct plan_object *g)
+static void decide_running_members(struct plan_object *g)
 {
-    const bool is_stopped = declared_run(g) == RUN_OFFLINE || (g->is_leftover && p->prunes);
+    const bool is_stopped = declared_run(g) == RUN_OFFLINE || g->is_pruned;
     g->stops = is_stopped && is_wanted_now(g);
     g->starts = g->runs && !g->wanted && !is_wanted_now(g) && present_group(g)->resource_count > 0;
     PLAN_FOREACH (r, g->members) {
         const bool is_left_stopped =
             !r->wanted || (r->wanted->may_stay_stopped && !is_wanted_now(r) && is_wanted_now(g));
-        const bool must_stop =
-            is_stopped || declared_run(r) == RUN_OFFLINE || (r->is_leftover && p->prunes);
+        const bool must_stop = is_stopped || declared_run(r) == RUN_OFFLINE || r->is_pruned;
         r->is_barred = must_stop || (r->wanted && !has_all_clauses_with(r, is_unbarred));
         r->runs =
             g->runs && !must_stop && !is_left_stopped && has_all_clauses_with(r, is_planned_to_run);
         r->starts = r->runs && !is_wanted_now(r);
         r->stops = must_stop ? is_wanted_now(r) : r->is_barred && r->is_up;
+        if (r->stops && r->wanted && !r->is_up && !is_stopped) /* no action would show it */
+            plan_add_detail(r, json_pack("{s:s, s:s, s:s}", "part", "requested state", "old",
+                                         "online", "new", "offline"));
         g->starts |= r->starts && !is_wanted_now(g);
         g->stops |= r->stops && is_stopped;
     }
     /* Any change may be what a failed resource has needed. */
-    const bool retries = declared_run(g) == RUN_ONLINE || plan_touches_group(p, g);
+    const bool retries = declared_run(g) == RUN_ONLINE || plan_touches_group(g);
     PLAN_FOREACH (r, g->members) {
         r->retries = retries && r->runs && r->has_failed && !r->starts;
         for (size_t i = 0; i < r->link_count; i++)
-            r->resumes |= r->runs && !r->is_up && comes_up(r->links[i].provider);
+            r->resumes |= r->runs && !r->is_up && is_brought_up(r->links[i].provider);
     }
 }
 
-/* Returns a group or resource that should stay stopped, and that a start in a later group would
- * start. carry_out.c stores new orders last, so only those count that exist and stay. */
-static const struct plan_object *
-find_unasked_start(const struct plan *p, const struct plan_object *later, struct map *seen)
+static bool keeps_anything_stopped(const struct plan_object *g)
 {
-    for (size_t i = 0; later->present && i < later->present->providers.count; i++) {
-        struct plan_object *g = map_get(p->groups_by_name, later->present->providers.items[i]);
-        bool stays = false;
-        for (size_t k = 0; k < later->link_count; k++)
-            stays |= later->links[k].provider == g;
-        if (!stays || map_put(seen, g->name, g) != 0)
-            continue;
-        if (!g->runs && present_group(g)->resource_count > 0 && (g->stops || !is_wanted_now(g)))
-            return g;
-        PLAN_FOREACH (r, g->members)
-            if (!r->runs && (r->stops || !is_wanted_now(r)))
-                return r;
-        const struct plan_object *found = find_unasked_start(p, g, seen);
-        if (found)
-            return found;
-    }
-    return NULL;
+    const struct configured_group *present = present_group(g);
+    PLAN_FOREACH (r, g->members)
+        if (!r->runs && (r->stops || !is_wanted_now(r)))
+            return true;
+    for (size_t i = 0; !g->wanted && !g->starts && i < present->resource_count; i++)
+        if (!present->resources[i].o.is_wanted)
+            return true;
+    return g->follows_stopped;
 }
 
 int plan_starts_and_stops(struct plan *p)
 {
-    _cleanup_(map_destroyp) struct map *seen = or_exit(map_create());
     decide_running_groups(p);
-    PLAN_FOREACH (g, p->groups)
-        decide_running_members(p, g);
+    PLAN_FOREACH (g, p->groups) {
+        respect_maintenance(p, g);
+        decide_running_members(g);
+        for (size_t i = 0; i < g->link_count; i++)
+            g->follows_stopped |= keeps_anything_stopped(g->links[i].provider);
+    }
     PLAN_FOREACH (r, p->resources) {
         if (r->changes_links && r->is_up && !r->stops && !has_all_clauses_with(r, will_be_online))
             return cli_fail(p->cli, 0,
                             "'%s' runs, so it cannot depend on a resource that stays stopped; "
                             "start that first",
                             r->name);
-        const struct plan_object *o = r->starts ? find_unasked_start(p, r->group, seen) : NULL;
-        if (o)
-            return cli_fail(p->cli, 0,
-                            "the start of '%s' would also start the stopped %s '%s', because group "
-                            "'%s' starts after it; start that first, or remove the order",
-                            r->name, object_type_word(o->kind), o->name, r->group->name);
     }
     return 0;
 }
@@ -212,13 +244,9 @@ static bool is_held_back(const struct plan_object *r)
     return r->is_held;
 }
 
-/* Returns whether a clause has a provider that the test accepts, and none that runs throughout. */
 static bool loses_clause_to(const struct plan_object *r, bool (*test)(const struct plan_object *))
 {
-    for (size_t first = 0; first < r->link_count; first = plan_clause_end(r, first))
-        if (has_clause_with(r, first, test) && !has_clause_with(r, first, runs_throughout))
-            return true;
-    return false;
+    return loses_clause(r, test, runs_throughout);
 }
 
 /* The service gives a running resource only providers that are online. */
@@ -235,13 +263,11 @@ static void choose_early_providers(const struct plan_object *r)
     }
 }
 
-/* A stop takes the dependents along, and nothing here would start a leftover again. */
-static bool keeps_dependent_leftover(const struct plan_object *g)
+static void mark_needed_providers(const struct plan_object *r)
 {
-    PLAN_FOREACH (r, g->members)
-        if (r->is_leftover && r->is_up && !r->stops && r->link_count > 0)
-            return true;
-    return false;
+    const bool stays_up = r->is_up && !r->stops;
+    for (size_t i = 0; (stays_up || r->is_needed) && i < r->link_count; i++)
+        r->links[i].provider->is_needed = true;
 }
 
 static bool starts_late(const struct plan_object *r)
@@ -249,13 +275,14 @@ static bool starts_late(const struct plan_object *r)
     return r->is_late;
 }
 
-/* A new provider between a resource and one that restarts must not spare it that restart. */
+/* A new provider between a resource and one that restarts must not spare it that restart, nor must
+ * one that takes over from the old provider. */
 static bool still_needs_restarting_provider(const struct plan *p, const struct plan_object *r)
 {
     for (size_t i = 0; i < r->present->providers.count; i++) {
         const struct plan_object *old =
-            map_get(p->resources_by_name, r->present->providers.items[i]);
-        if (old && old->restarts)
+            plan_find_present(p, CLI_RESOURCE, r->present->providers.items[i]);
+        if (old && (old->restarts || old->has_successor))
             return loses_clause_to(r, starts_late);
     }
     return false;
@@ -270,16 +297,20 @@ static void plan_restarts_of_group(const struct plan *p, const struct plan_objec
         for (size_t i = 0; i < r->link_count && !r->is_online; i++)
             r->is_late |= r->links[i].provider->restarts || r->links[i].provider->is_late;
     }
-    for (size_t i = g->members.count; i-- > 0;)
+    for (size_t i = g->members.count; i-- > 0;) {
         choose_early_providers(g->members.items[i]);
-    const bool may_hold = !keeps_dependent_leftover(g);
+        mark_needed_providers(g->members.items[i]);
+    }
     PLAN_FOREACH (r, g->members) {
         r->links_late = r->changes_links && r->is_up && !has_all_clauses_with(r, is_ready_provider);
-        r->is_held = may_hold && r->restarts && r->runs &&
+        r->is_held = r->restarts && (r->runs || r->is_leftover) &&
                      (r->links_late || loses_clause_to(r, is_held_back));
-        r->stops_early =
-            r->is_held || (r->stops && (!r->is_leftover || r->has_successor || g->stops ||
-                                        loses_clause_to(r, is_interrupted)));
+        const bool is_in_the_way = r->has_successor || loses_clause_to(r, is_interrupted);
+        if (r->is_pruned)
+            r->stops_early =
+                must_stop_for_deletion(r) && (is_in_the_way || (g->stops && g->wanted));
+        else
+            r->stops_early = r->is_held || r->stops;
     }
 }
 

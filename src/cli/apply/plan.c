@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/plan.h"
 
+#include <errno.h>
+
 #include "base/array.h"
 #include "base/quote.h"
 #include "base/text.h"
@@ -9,7 +11,7 @@
 #include "cli/objects/object.h"
 #include "cli/text/text.h"
 
-static void plan_list_append(struct plan_list *l, struct plan_object *o)
+void plan_list_append(struct plan_list *l, struct plan_object *o)
 {
     l->items = or_exit(ARRAY_RESERVE(l->items, l->capacity, l->count + 1) ? l->items : NULL);
     l->items[l->count++] = o;
@@ -53,6 +55,48 @@ struct place plan_place(const struct plan_object *o)
     return o->wanted ? o->wanted->place : NO_PLACE;
 }
 
+/* ---- renames ---- */
+
+static const char *find_name_after_renames(const struct plan *p, enum cli_object_type kind,
+                                           const char *name)
+{
+    const char *new = map_get(p->new_names[kind == CLI_GROUP], name);
+    return new ? new : name;
+}
+
+struct plan_object *plan_find_present(const struct plan *p, enum cli_object_type kind,
+                                      const char *name)
+{
+    return map_get(kind == CLI_GROUP ? p->groups_by_name : p->resources_by_name,
+                   find_name_after_renames(p, kind, name));
+}
+
+static void put_plan_name(struct map *m, const char *name, const void *value)
+{
+    or_exit(map_put(m, name, (void *)value) == -ENOMEM ? NULL : m);
+}
+
+/* A line acts if its old name exists and its new one does not. Lines may form a chain. `after` gets
+ * the cluster's objects by their names after the renames. */
+static void choose_renames(struct plan *p, enum cli_object_type kind, struct map *after)
+{
+    const struct map *now =
+        kind == CLI_GROUP ? p->present.groups_by_name : p->present.resources_by_name;
+    _cleanup_(map_destroyp) struct map *lines = or_exit(map_create());
+    for (size_t i = 0; i < p->wanted->rename_count; i++)
+        if (p->wanted->renames[i].kind == kind)
+            put_plan_name(lines, p->wanted->renames[i].old_name, p->wanted->renames[i].new_name);
+    for (struct map_entry *e = map_first(now); e; e = map_next(now, e)) {
+        const char *name = e->key;
+        for (const char *new; (new = map_get(lines, name)) && strcmp(new, name) != 0; name = new)
+            if (!text_equal(new, e->key) && (map_get(now, new) || map_get(after, new)))
+                break;
+        if (name != e->key)
+            put_plan_name(p->new_names[kind == CLI_GROUP], e->key, name);
+        put_plan_name(after, name, e->value);
+    }
+}
+
 /* ---- pairs ---- */
 
 static struct plan_object *add_plan_object(struct plan *p, struct plan_object *group,
@@ -73,27 +117,60 @@ static struct plan_object *add_plan_object(struct plan *p, struct plan_object *g
                                                                                            : NULL);
 }
 
-static int pair_present_group(struct plan *p, const struct configured_group *present)
+static bool is_core_group(const struct plan *p, const struct configured_group *g)
 {
-    struct plan_object *g = add_plan_object(p, NULL, present->o.name, &present->o);
-    if (!g->wanted && !g->is_leftover)
+    json_auto_t *facts =
+        read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, g->id, ClusportPartReadOnly);
+    return json_number_field(facts, "GroupType") == ClusGroupTypeCoreCluster;
+}
+
+static bool is_group_in_scope(const struct plan *p, const struct plan_object *g)
+{
+    const struct configured_group *present = present_group(g);
+    if (!p->options.scope || !selection_matches_group(p->options.scope, "", g->name))
+        return false;
+    return !present || (!present->is_foreign && !is_core_group(p, present));
+}
+
+/* `w` is NULL if no line has the group's name. */
+static int check_owned_group(const struct plan *p, const struct plan_object *g,
+                             const struct wanted_object *w)
+{
+    const struct configured_group *present = present_group(g);
+    if (!w)
         return 0;
-    const struct wanted_object *w = map_get(p->wanted->groups, g->name);
     complain_about(w->place);
-    if (present->is_foreign)
+    if (!w->is_created && !w->is_deleted)
+        return cli_fail(p->cli, 0, "the group '%s' is in the scope, but no line creates it",
+                        g->name);
+    if (present && present->is_foreign)
         return cli_fail(p->cli, 0, "Pacemaker's own tools have configured the group '%s'", g->name);
-    json_auto_t *facts = g->is_leftover
-                             ? read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
-                                                present->id, ClusportPartReadOnly)
-                             : NULL;
-    if (json_number_field(facts, "GroupType") == ClusGroupTypeCoreCluster)
+    if (g->is_leftover && is_core_group(p, present))
         return cli_fail(p->cli, 0, "'%s' is the cluster's own group, and cannot be deleted",
                         g->name);
+    if (p->options.scope && !is_group_in_scope(p, g))
+        return cli_fail(p->cli, 0, "the group '%s' is outside the scope", g->name);
+    if (p->options.scope && present &&
+        !selection_matches_group(p->options.scope, "", present->o.name))
+        return cli_fail(p->cli, 0, "the group '%s' is outside the scope, so it is not renamed",
+                        present->o.name);
     if (g->is_leftover && present->resource_count > 0 && !w->is_recursive)
         return cli_fail(p->cli, 0, "deleting a group with resources needs --recursive");
-    for (size_t i = 0; i < present->resource_count; i++)
-        add_plan_object(p, g, present->resources[i].o.name, &present->resources[i].o);
     return 0;
+}
+
+static int pair_present_group(struct plan *p, const struct configured_group *present)
+{
+    const char *name = find_name_after_renames(p, CLI_GROUP, present->o.name);
+    struct plan_object *g = add_plan_object(p, NULL, name, &present->o);
+    g->is_leftover = g->is_leftover || (!g->wanted && is_group_in_scope(p, g));
+    if (!g->wanted && !g->is_leftover)
+        return 0;
+    for (size_t i = 0; i < present->resource_count; i++) {
+        const struct configured_object *r = &present->resources[i].o;
+        add_plan_object(p, g, find_name_after_renames(p, CLI_RESOURCE, r->name), r);
+    }
+    return check_owned_group(p, g, map_get(p->wanted->groups, name));
 }
 
 static bool is_being_removed(const struct plan *p, const char *name)
@@ -103,9 +180,10 @@ static bool is_being_removed(const struct plan *p, const char *name)
     return detail && strstr(json_string_value(detail), "no longer configured");
 }
 
-static int pair_wanted_resource(struct plan *p, const struct wanted_object *w)
+/* `r` is NULL for a new resource. */
+static int pair_wanted_resource(struct plan *p, const struct wanted_object *w,
+                                const struct configured_resource *r)
 {
-    const struct configured_resource *r = map_get(p->present.resources_by_name, w->name);
     struct plan_object *g = map_get(p->groups_by_name, w->group->name);
     complain_about(w->place);
     if (!r) {
@@ -131,15 +209,17 @@ static int pair_wanted_resource(struct plan *p, const struct wanted_object *w)
                         w->name, g->name);
     if (!g->present)
         return cli_fail(p->cli, 0,
-                        "resource '%s' exists in group '%s', not in '%s'; rename that group with "
-                        "`clusport group rename`, or create this one and use `clusport resource "
+                        "resource '%s' exists in group '%s', not in '%s'; add the line `clusport "
+                        "group rename %s %s`, or create the new group and use `clusport resource "
                         "move`",
-                        w->name, old, g->name);
+                        w->name, old, g->name, shell_word(old), shell_word(g->name));
     if (g->present != &r->group->o)
         return cli_fail(p->cli, 0,
-                        "resource '%s' exists in group '%s', not in '%s'; to move it: clusport "
-                        "resource move --group=%s %s",
-                        w->name, old, g->name, shell_word(g->name), shell_name(w->name, ""));
+                        "resource '%s' exists in group '%s', not in '%s'; take it offline if the "
+                        "groups are on different nodes, and move it: clusport resource move "
+                        "--group=%s %s",
+                        w->name, old, g->name, shell_word(g->present->name),
+                        shell_name(r->o.name, ""));
     return 0;
 }
 
@@ -147,18 +227,25 @@ static int pair_plan_objects(struct plan *p)
 {
     const struct map *groups = p->wanted->groups, *resources = p->wanted->resources;
     size_t total = p->present.answer->cObjects;
+    _cleanup_(map_destroyp) struct map *present_groups = or_exit(map_create());
+    _cleanup_(map_destroyp) struct map *present_resources = or_exit(map_create());
+    choose_renames(p, CLI_GROUP, present_groups);
+    choose_renames(p, CLI_RESOURCE, present_resources);
     int exit_code = 0;
     for (size_t i = 0; i < p->present.group_count && exit_code == 0; i++)
         exit_code = pair_present_group(p, &p->present.groups[i]);
     for (struct map_entry *e = map_first(groups); e && exit_code == 0; e = map_next(groups, e)) {
         const struct wanted_object *w = e->value;
-        if (w->is_created && !map_get(p->groups_by_name, w->name))
-            total += add_plan_object(p, NULL, w->name, NULL) != NULL;
+        if (!w->is_created || map_get(present_groups, w->name))
+            continue;
+        exit_code = check_owned_group(p, add_plan_object(p, NULL, w->name, NULL), w);
+        total++;
     }
     for (struct map_entry *e = map_first(resources); e && !exit_code; e = map_next(resources, e)) {
         const struct wanted_object *w = e->value;
         total += w->is_created && !map_get(p->resources_by_name, w->name);
-        exit_code = w->is_created ? pair_wanted_resource(p, w) : 0;
+        exit_code =
+            w->is_created ? pair_wanted_resource(p, w, map_get(present_resources, w->name)) : 0;
     }
     complain_about(NO_PLACE);
     return exit_code == 0 && total > MAX_OBJECTS
@@ -186,9 +273,9 @@ static int link_plan_object(struct plan *p, struct plan_object *o)
         o->links[o->link_count++] = (struct plan_link){provider, l->is_alternative};
     }
     for (size_t i = 0; i < now.count; i++) {
-        struct plan_object *provider = map_get(all, now.items[i]);
+        struct plan_object *provider = plan_find_present(p, o->kind, now.items[i]);
         bool is_kept = provider && (!o->wanted || (!o->group && !provider->wanted &&
-                                                   !(provider->is_leftover && p->prunes)));
+                                                   !(provider->is_leftover && p->options.prunes)));
         for (size_t k = 0; k < declared && is_kept; k++)
             is_kept = o->links[k].provider != provider;
         if (is_kept)
@@ -258,14 +345,18 @@ static bool read_plan_states(struct plan *p)
                          .cParts = PART_COUNT});
     for (size_t i = 0; all && i < all->cObjects; i++) {
         const char *const *row = all->ppszParts + i * PART_COUNT;
-        struct plan_object *r = map_get(p->resources_by_name, row[NAME]);
+        struct plan_object *r = plan_find_present(p, CLI_RESOURCE, row[NAME]);
         if (!r || !r->present)
             continue;
         r->node = or_exit(strdup(row[NODE]));
-        r->is_unmanaged = strncmp(row[DETAIL], "unmanaged", strlen("unmanaged")) == 0;
+        r->is_unmanaged =
+            has_text_prefix(row[DETAIL], "unmanaged") || strstr(row[DETAIL], DETAIL_IN_MAINTENANCE);
+        r->has_recovered = strstr(row[DETAIL], "last failure at");
         r->is_online = strcmp(row[STATE], "Online") == 0;
         r->is_up = strcmp(row[STATE], "Offline") != 0 && strcmp(row[STATE], "Failed") != 0;
-        r->has_failed = strncmp(row[PROGRESS], PROGRESS_FAILED, strlen(PROGRESS_FAILED)) == 0;
+        r->has_failed = has_text_prefix(row[PROGRESS], PROGRESS_FAILED);
+        r->is_settling = r->is_online && has_text_prefix(row[PROGRESS], PROGRESS_CHECKING) &&
+                         !(present_resource(r)->status & CLUSPORT_STATUS_BEING_CHECKED);
     }
     return all;
 }
@@ -274,6 +365,8 @@ int plan_read(struct plan *p)
 {
     p->groups_by_name = or_exit(map_create());
     p->resources_by_name = or_exit(map_create());
+    p->new_names[false] = or_exit(map_create());
+    p->new_names[true] = or_exit(map_create());
     p->not_compared = or_exit(json_array());
     p->kept = or_exit(json_array());
     p->other_actions = or_exit(json_array());
@@ -315,6 +408,9 @@ void apply_plan_fini(struct plan *p)
 {
     free_plan_objects(p->groups_by_name);
     free_plan_objects(p->resources_by_name);
+    map_destroy(p->new_names[false]);
+    map_destroy(p->new_names[true]);
+    free(p->steps);
     free(p->groups.items);
     free(p->resources.items);
     json_decref(p->not_compared);

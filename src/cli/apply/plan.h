@@ -4,21 +4,27 @@
 
 #include <jansson.h>
 
+#include "change/selection.h"
 #include "cli/apply/wanted.h"
 #include "cli/objects/configuration.h"
 #include "cli/objects/property_arguments.h"
 
 /* `clusport apply` has one plan, which these files fill and use in this order:
  *
- *   script.c, wanted.c  read the files
- *   plan.c              pairs their objects with those of the cluster, and sorts them
- *   compare.c           finds what differs, with values.c for the properties
- *   effects.c           decides what starts, stops and restarts, and in which order
- *   checks.c            asks the service what it would refuse, and what it would restart
- *   print.c             prints the plan
- *   carry_out.c         sends the requests of requests.c in their order, and waits
+ *   files.c, script.c, wanted.c  read the files
+ *   plan.c        pairs their objects with those of the cluster, and sorts them
+ *   compare.c     finds what differs, with values.c for the properties
+ *   effects.c     decides what starts, stops and restarts
+ *   successors.c  finds resources that take over an address, a disk or a unit
+ *   checks.c      asks the service what it would refuse, and what it would restart
+ *   steps.c       turns these decisions into a list of steps
+ *   actions.c     derives the starts, stops and restarts from that list
+ *   print.c       prints the plan
+ *   carry_out.c   takes the steps, with requests.c and uptime.c
  *
  * Each run plans from the cluster as it is, so it also finishes a run that was killed. */
+
+#define PACEMAKER_CONSTRAINTS "Pacemaker.constraints" /* private property */
 
 struct plan_link {
     struct plan_object *provider;
@@ -33,7 +39,7 @@ struct plan_list {
 /* A group, or a resource of a group that the files name. */
 struct plan_object {
     enum cli_object_type kind;
-    const char *name;                        /* as the cluster spells it */
+    const char *name;                        /* as the cluster spells it after the renames */
     const struct wanted_object *wanted;      /* NULL unless a line creates it */
     const struct configured_object *present; /* NULL if it is new */
     struct plan_object *group;               /* of a resource */
@@ -44,11 +50,13 @@ struct plan_object {
 
     /* The state of a resource. One that is up is neither Offline nor Failed. */
     bool is_online, is_up, has_failed;
-    bool is_unmanaged; /* Pacemaker leaves it alone, as in maintenance mode */
-    char *node;        /* NULL for a new one */
+    bool has_recovered; /* it has a failure on record */
+    bool is_unmanaged;  /* it is in maintenance, or Pacemaker leaves it alone for another reason */
+    bool is_settling;   /* Pacemaker has yet to apply its parameters, or those of a provider */
+    char *node;         /* NULL for a new one */
 
     /* These are the differences. */
-    bool is_leftover; /* it is missing from a group of the files, or a line deletes it */
+    bool is_leftover; /* the files lack it in their groups or scope, or a line deletes it */
     struct property_arguments common, own; /* their lists are NULL if nothing changes */
     struct property_arguments whole;       /* all private properties, if some may be missing */
     bool changes_links, changes_owners;
@@ -58,33 +66,53 @@ struct plan_object {
     bool has_successor;      /* another resource gets its address, disk or the like */
 
     /* These are the effects. */
-    bool runs;      /* it should run afterwards */
-    bool is_barred; /* a line stops it, or a provider that it needs */
+    bool is_pruned;       /* it is a leftover that this run deletes */
+    bool is_spared;       /* its restart would interrupt a resource in maintenance */
+    bool runs;            /* it should run afterwards */
+    bool follows_stopped; /* the group starts after one in which something stays stopped */
+    bool is_barred;       /* a line stops it, or a provider that it needs */
     bool starts, stops, retries;
     bool resumes;         /* it waits for a provider that starts or is tried again */
     bool is_previewed;    /* a preview restarts it, perhaps only because of a provider */
     bool restarts_itself; /* the service's preview says so */
-    bool restarts;        /* for that reason, or with a provider */
+    bool may_restart;     /* a preview moves or restarts it for another reason, or is missing */
+    bool restarts;        /* by itself, or with a provider */
+    bool is_needed;       /* a resource that stays up depends on it, perhaps indirectly */
     bool is_early;        /* it starts before anything that runs is touched */
-    bool is_late;         /* it cannot, because it needs a resource that restarts */
+    bool is_late;         /* it cannot, because it has to wait for a restart or a stop */
     bool links_late;      /* it is up, and gets a provider that is not online by then */
     bool is_held;         /* so its restart is a stop, and a start after that provider's */
     bool stops_early;     /* before the restarts; a leftover does only if it is in the way */
 
-    bool has_gone_wrong; /* a wait for a resource of this group has failed */
+    /* The steps do this to it. Both together are a restart. */
+    bool goes_down, comes_up;
+
+    /* These change while the steps are taken. */
+    bool has_gone_wrong;  /* a wait for a resource of this group has failed */
+    unsigned steps_ahead; /* a bit for each kind of step that it has yet to get */
+    bool is_gone;         /* the leftover has been deleted, or has left the files' groups */
+};
+
+struct plan_options {
+    bool prunes;
+    const struct selection *scope; /* or NULL */
+    DWORD min_uptime_ms;
 };
 
 struct plan {
     struct cli *cli;
     const struct wanted *wanted;
-    bool prunes;
+    struct plan_options options;
     struct configuration present;
-    struct map *groups_by_name, *resources_by_name;
+    struct map *groups_by_name, *resources_by_name; /* by the names after the renames */
+    struct map *new_names[2];                       /* of resources and groups, by the old ones */
     struct plan_list groups;    /* all; a group comes after those that it starts after */
     struct plan_list resources; /* the members of these groups, in their order */
     json_t *not_compared;       /* the properties that a reader does not get */
     json_t *kept;               /* the secrets that the files lack */
     json_t *other_actions;      /* from previews, for what effects.c does not foresee */
+    struct step *steps;
+    size_t step_count, step_capacity;
 };
 
 #define PLAN_FOREACH(each, list)                                                                   \
@@ -95,6 +123,11 @@ struct plan {
  * fields, and calls apply_plan_fini() in both cases. */
 [[nodiscard]] int plan_read(struct plan *p);
 void apply_plan_fini(struct plan *p);
+
+void plan_list_append(struct plan_list *l, struct plan_object *o);
+/* Returns the object that has this name before the renames, or NULL. */
+struct plan_object *plan_find_present(const struct plan *p, enum cli_object_type kind,
+                                      const char *name);
 
 /* Returns the index after the alternatives of which the link `first` is the first. */
 size_t plan_clause_end(const struct plan_object *o, size_t first);
@@ -122,6 +155,16 @@ static inline bool is_leftover_gone(const struct plan_object *o, DWORD error)
     return o->is_leftover &&
            (error == ERROR_RESOURCE_NOT_FOUND || error == ERROR_RESOURCE_NOT_AVAILABLE ||
             error == ERROR_GROUP_NOT_FOUND || error == ERROR_GROUP_NOT_AVAILABLE);
+}
+
+static inline bool has_text_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static inline bool is_renamed(const struct plan_object *o)
+{
+    return o->present && strcmp(o->name, o->present->name) != 0;
 }
 
 static inline bool is_wanted_now(const struct plan_object *o)

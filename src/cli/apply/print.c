@@ -4,6 +4,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/text.h"
+#include "cli/apply/actions.h"
 #include "cli/apply/effects.h"
 #include "cli/objects/group_details.h"
 #include "cli/objects/object.h"
@@ -18,12 +20,14 @@ static json_t *plan_object_to_json(const struct plan_object *o)
                              "group", o->group ? o->group->name : NULL));
 }
 
-static void add_planned_change(const struct plan *p, const struct plan_object *o, json_t *plan)
+static void add_planned_change(const struct plan_object *o, json_t *plan)
 {
     if (o->present && !o->details && !o->is_leftover)
         return;
     json_t *entry = plan_object_to_json(o);
-    if (o->is_leftover && !p->prunes) {
+    if (o->is_leftover && !o->is_pruned) {
+        if ((o->group ? o->group : o)->is_spared)
+            json_put(entry, "obstacle", json_string("unmanaged"));
         json_push(json_object_get(plan, "leftovers"), entry);
         return;
     }
@@ -56,16 +60,13 @@ static json_t *list_planned_actions(const struct plan *p)
     PLAN_FOREACH (g, p->groups) {
         bool has_member_action = false;
         PLAN_FOREACH (r, g->members) {
-            const char *action = r->stops                                ? "stop"
-                                 : r->restarts                           ? "restart"
-                                 : r->starts || r->retries || r->resumes ? "start"
-                                                                         : NULL;
+            const char *action = plan_action_of(r);
             if (action)
                 add_planned_action(actions, seen, action, r->name, g->name);
             has_member_action |= action != NULL;
         }
-        if ((g->starts || g->stops) && !has_member_action)
-            add_planned_action(actions, seen, g->starts ? "start" : "stop", NULL, g->name);
+        if (plan_action_of(g) && !has_member_action)
+            add_planned_action(actions, seen, plan_action_of(g), NULL, g->name);
     }
     JSON_FOREACH (a, p->other_actions)
         add_planned_action(actions, seen, json_text_field(a, "action"),
@@ -73,18 +74,105 @@ static json_t *list_planned_actions(const struct plan *p)
     return actions;
 }
 
-/* Lists the resources that do not run as the files say, and that the plan leaves so. */
+/* Returns why the resource does not run as the files say although no step is for it, or NULL. */
+static const char *name_plan_obstacle(const struct plan_object *r)
+{
+    if (r->is_unmanaged)
+        return "unmanaged";
+    if (plan_action_of(r))
+        return NULL;
+    if (is_restart_deferred(r) || r->is_settling)
+        return "restart-pending";
+    return r->runs && (r->has_failed || !r->is_up) ? "down" : NULL;
+}
+
 static json_t *list_plan_obstacles(const struct plan *p)
 {
     json_t *all = or_exit(json_array());
     PLAN_FOREACH (r, p->resources) {
-        const bool stays_down =
-            r->runs && (r->has_failed || !r->is_up) && !r->starts && !r->retries && !r->resumes;
-        if (!r->wanted || !(r->is_unmanaged || stays_down))
+        if (!r->wanted || !name_plan_obstacle(r))
             continue;
         json_t *entry = plan_object_to_json(r);
-        json_put(entry, "obstacle", json_string(r->is_unmanaged ? "unmanaged" : "down"));
+        json_put(entry, "obstacle", json_string(name_plan_obstacle(r)));
         json_push(all, entry);
+    }
+    return all;
+}
+
+/* ---- what other tools have set ---- */
+
+static void add_foreign_setting(json_t *all, const struct plan_object *o, const char *part,
+                                json_t *text)
+{
+    json_t *entry = plan_object_to_json(o);
+    json_put(entry, "part", json_string(part));
+    json_put(entry, "setting", text);
+    json_push(all, entry);
+}
+
+/* The phrases are separated by "; ". */
+static void add_foreign_phrases(json_t *all, const struct plan_object *o, const char *part,
+                                const char *phrases)
+{
+    while (*phrases) {
+        const char *end = strstr(phrases, "; ");
+        const size_t length = end ? (size_t)(end - phrases) : strlen(phrases);
+        add_foreign_setting(all, o, part, json_stringn(phrases, length));
+        phrases += length + (end ? strlen("; ") : 0);
+    }
+}
+
+static bool is_property_in_files(const struct wanted_object *w, const char *name)
+{
+    for (size_t i = 0; i < w->value_count; i++) {
+        _cleanup_free_ char *own =
+            or_exit(strndup(w->values[i].item, strcspn(w->values[i].item, "=")));
+        if (text_equal(own, name))
+            return true;
+    }
+    return false;
+}
+
+static void add_foreign_settings(json_t *all, const struct plan_object *o)
+{
+    static const char prefix[] = "Pacemaker.";
+    struct listed_property p;
+    for (const char *at = o->wanted && o->present ? o->present->private_list : "";
+         next_listed_property(&at, &p);) {
+        if (!has_text_prefix(p.name, prefix) || !*p.value)
+            continue;
+        const char *name = p.name + strlen(prefix);
+        const bool is_ours = strcmp(name, "id") == 0 || strcmp(p.name, PACEMAKER_KIND) == 0 ||
+                             strcmp(p.name, PACEMAKER_ALTERED) == 0;
+        if (strcmp(p.name, PACEMAKER_CONSTRAINTS) == 0)
+            add_foreign_phrases(all, o, "constraint", p.value);
+        else if (strcmp(name, "operations") == 0)
+            add_foreign_phrases(all, o, "operation", p.value);
+        else if (!is_ours && !is_property_in_files(o->wanted, p.name))
+            add_foreign_setting(all, o, "meta attribute", json_sprintf("%s=%s", name, p.value));
+    }
+}
+
+/* ---- the whole plan ---- */
+
+static json_t *list_omitted_checks(const struct plan *p)
+{
+    if (!p->present.types.is_reader || !plan_touches_any_group(p))
+        return or_exit(json_array());
+    return or_exit(json_pack("[sss]", "the agents' own validation",
+                             "the guards for disks, addresses and replicas",
+                             "which resources would restart or move"));
+}
+
+json_t *plan_list_undeleted(const struct plan *p)
+{
+    json_t *all = or_exit(json_array());
+    PLAN_FOREACH (g, p->groups) {
+        PLAN_FOREACH (r, g->members)
+            if (r->is_pruned && !r->is_gone)
+                json_push(all, plan_object_to_json(r));
+        if (g->is_pruned && !g->is_gone)
+            json_push(all, plan_object_to_json(g));
     }
     return all;
 }
@@ -96,10 +184,16 @@ json_t *plan_to_json(const struct plan *p)
                           "actions", list_planned_actions(p), "leftovers", "not_compared",
                           p->not_compared, "kept", p->kept, "other_groups"));
     json_put(plan, "obstacles", list_plan_obstacles(p));
+    json_put(plan, "not_checked", list_omitted_checks(p));
+    json_t *foreign = or_exit(json_array());
+    json_put(plan, "other_tools", foreign);
     PLAN_FOREACH (g, p->groups) {
-        add_planned_change(p, g, plan);
-        PLAN_FOREACH (r, g->members)
-            add_planned_change(p, r, plan);
+        add_planned_change(g, plan);
+        add_foreign_settings(foreign, g);
+        PLAN_FOREACH (r, g->members) {
+            add_planned_change(r, plan);
+            add_foreign_settings(foreign, r);
+        }
         if (!g->wanted && !g->is_leftover && !present_group(g)->is_foreign &&
             strcmp(g->name, CORE_GROUP) != 0)
             json_push(json_object_get(plan, "other_groups"), json_string(g->name));
@@ -183,10 +277,14 @@ int print_plan_text(const json_t *plan)
                             json_text_field(a, "group"));
     }
     JSON_FOREACH (o, json_object_get(plan, "leftovers"))
-        print_plan_line("left over: %s '%s'; --prune deletes it", json_text_field(o, "kind"),
-                        json_text_field(o, "name"));
+        print_plan_line("left over: %s '%s'; --prune deletes it%s", json_text_field(o, "kind"),
+                        json_text_field(o, "name"),
+                        json_object_get(o, "obstacle") ? " after the maintenance in its group"
+                                                       : "");
     print_plan_obstacles(plan, "unmanaged", "not managed, so not kept as the files say",
                          "end the maintenance, or unset Pacemaker.is-managed");
+    print_plan_obstacles(plan, "restart-pending", "running with earlier properties",
+                         "the restart waits for a maintenance, or for Pacemaker");
     print_plan_obstacles(plan, "down", "not running",
                          "'clusport status' says why, and `clusport group online` tries again");
     JSON_FOREACH (o, json_object_get(plan, "not_compared"))
@@ -196,11 +294,18 @@ int print_plan_text(const json_t *plan)
         print_plan_line(
             "kept: %s of '%s', a secret that the files lack; an `unset` line removes it",
             json_text_field(o, "property"), json_text_field(o, "name"));
+    JSON_FOREACH (o, json_object_get(plan, "other_tools"))
+        print_plan_line("left alone: %s of %s '%s', by another tool: %s",
+                        json_text_field(o, "part"), json_text_field(o, "kind"),
+                        json_text_field(o, "name"), json_text_field(o, "setting"));
+    JSON_FOREACH (check, json_object_get(plan, "not_checked"))
+        print_plan_line("not checked for a read-only user: %s", json_string_value(check));
     if (json_array_size(others) > 0) {
         _cleanup_free_ char *names = join_some(others, FEW_NAMES);
         print_plan_line("groups that the files do not name: %s", names);
     }
     const bool has_gaps = json_array_size(json_object_get(plan, "not_compared")) > 0 ||
+                          json_array_size(json_object_get(plan, "other_tools")) > 0 ||
                           json_array_size(json_object_get(plan, "kept")) > 0;
     if (!json_is_set(plan, "differs"))
         puts(has_gaps ? "nothing else differs" : "nothing differs");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/requests.h"
 
+#include "base/error.h"
 #include "cli/apply/effects.h"
 #include "cli/objects/control.h"
 #include "cli/objects/object.h"
@@ -38,7 +39,19 @@ static struct cli_object open_planned(const struct applying *a, const struct pla
 
 /* ---- configuration ---- */
 
-int request_creation(const struct applying *a, const struct plan_object *o)
+int request_rename(const struct applying *a, const struct plan_object *o)
+{
+    _cleanup_object_ struct cli_object open =
+        cli_object_find(a->cli->cluster, o->kind, o->present->name);
+    _cleanup_free_ WCHAR *name = wide_from_text(o->name);
+    const DWORD r = !open.handle ? GetLastError()
+                    : o->group   ? SetClusterResourceName(open.resource, name)
+                                 : SetClusterGroupName(open.group, name);
+    return judge_applied_request(a, r, o->group ? ERROR_RESOURCE_NOT_FOUND : ERROR_GROUP_NOT_FOUND,
+                                 "give its name to", o);
+}
+
+static int request_creation(const struct applying *a, const struct plan_object *o)
 {
     _cleanup_free_ WCHAR *name = wide_from_text(o->name);
     if (!o->group) {
@@ -59,10 +72,9 @@ static int request_property_list(const struct applying *a, const struct plan_obj
                                  const struct cli_object *open, DWORD code,
                                  const struct property_arguments *values)
 {
-    return values->list ? judge_applied_request(
-                              a, send_control(open->handle, code, values->list, values->list_size),
-                              ERROR_SUCCESS, "change", o)
-                        : 0;
+    return judge_applied_request(a,
+                                 send_control(open->handle, code, values->list, values->list_size),
+                                 ERROR_SUCCESS, "change", o);
 }
 
 static int request_owners(const struct applying *a, const struct plan_object *o,
@@ -82,19 +94,22 @@ static int request_owners(const struct applying *a, const struct plan_object *o,
 
 int request_settings(const struct applying *a, const struct plan_object *o)
 {
-    const bool has_lists = o->group ? o->present && o->common.list : o->common.list || o->own.list;
-    if (!has_lists && !o->changes_owners)
+    const bool has_common = o->common.list && (o->present || !o->group);
+    const bool has_private = o->own.list && (!o->group || is_restart_deferred(o));
+    if (!has_common && !has_private && !o->changes_owners)
         return 0;
     _cleanup_object_ struct cli_object open = open_planned(a, o);
     int exit_code = open.handle ? 0 : EXIT_ERROR;
-    if (exit_code == 0 && has_lists)
+    if (exit_code == 0 && has_common)
         exit_code = request_property_list(a, o, &open,
                                           o->group ? CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES
                                                    : CLUSCTL_GROUP_SET_COMMON_PROPERTIES,
                                           &o->common);
-    if (exit_code == 0 && !o->group)
-        exit_code =
-            request_property_list(a, o, &open, CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES, &o->own);
+    if (exit_code == 0 && has_private)
+        exit_code = request_property_list(a, o, &open,
+                                          o->group ? CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES
+                                                   : CLUSCTL_GROUP_SET_PRIVATE_PROPERTIES,
+                                          &o->own);
     return exit_code == 0 && o->changes_owners ? request_owners(a, o, &open) : exit_code;
 }
 
@@ -111,11 +126,25 @@ int request_dependencies(const struct applying *a, const struct plan_object *r,
                                  ERROR_SUCCESS, "change the dependencies of", r);
 }
 
-static int request_order(const struct applying *a, const struct plan_object *g, const char *earlier,
-                         bool adds)
+int request_creations(const struct applying *a, struct plan_list objects)
+{
+    PLAN_FOREACH (o, objects) {
+        int exit_code = request_creation(a, o);
+        if (exit_code == 0)
+            exit_code = request_settings(a, o);
+        if (exit_code == 0 && o->group && o->link_count > 0)
+            exit_code = request_dependencies(a, o, NULL);
+        if (exit_code != 0)
+            return exit_code;
+    }
+    return 0;
+}
+
+int request_order(const struct applying *a, const struct plan_object *g,
+                  const struct plan_object *earlier, bool adds)
 {
     _cleanup_object_ struct cli_object later = open_planned(a, g);
-    _cleanup_object_ struct cli_object first = cli_object_open(a->cli, CLI_GROUP, earlier);
+    _cleanup_object_ struct cli_object first = open_planned(a, earlier);
     if (!later.handle || !first.handle)
         return EXIT_ERROR;
     return judge_applied_request(a,
@@ -126,25 +155,13 @@ static int request_order(const struct applying *a, const struct plan_object *g, 
                                  "change the order of", g);
 }
 
-int request_orders(const struct applying *a, const struct plan_object *g, bool adds)
+int request_parameters(const struct applying *a, struct plan_list resources)
 {
-    const struct name_list now = g->present ? g->present->providers : (struct name_list){};
-    int exit_code = 0;
-    for (size_t i = 0; i < (adds ? g->link_count : now.count) && exit_code == 0; i++) {
-        const char *name = adds ? g->links[i].provider->name : now.items[i];
-        bool is_in_both = false;
-        for (size_t k = 0; k < (adds ? now.count : g->link_count); k++)
-            is_in_both |= strcmp(name, adds ? now.items[k] : g->links[k].provider->name) == 0;
-        exit_code = is_in_both ? 0 : request_order(a, g, name, adds);
-    }
-    return exit_code;
-}
-
-int request_parameters(const struct applying *a, struct plan_list resources, bool has_early)
-{
-    DWORD count;
     _cleanup_free_ CLUSPORT_PARAMETERS *parts =
-        list_planned_parameters(resources, has_early, &count);
+        or_exit(calloc(resources.count + 1, sizeof(*parts)));
+    DWORD count = 0;
+    PLAN_FOREACH (r, resources)
+        parts[count++] = (CLUSPORT_PARAMETERS){r->name, r->own.list, r->own.list_size};
     return count == 0 ? 0
                       : judge_applied_request(a, ClusportReconfigure(a->cli->cluster, parts, count),
                                               ERROR_SUCCESS, "change the private properties", NULL);
@@ -152,19 +169,30 @@ int request_parameters(const struct applying *a, struct plan_list resources, boo
 
 /* ---- states ---- */
 
-static DWORD send_planned_state(const struct cli_object *o, bool is_online)
+/* The plan has its own steps for the groups that this one starts after. A node of release 1.9 can
+ * only start them along, with all their resources. */
+static DWORD send_planned_start(const struct plan_object *o, const struct cli_object *open)
 {
-    if (o->type == CLI_GROUP)
-        return is_online ? OnlineClusterGroup(o->group, NULL) : OfflineClusterGroup(o->group);
-    return is_online ? OnlineClusterResource(o->resource) : OfflineClusterResource(o->resource);
+    const DWORD r = ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
+    if (r != ERR_CLUSTER_INCOMPATIBLE_VERSIONS || (o->group ? o->group : o)->follows_stopped)
+        return r;
+    return o->group ? OnlineClusterResource(open->resource) : OnlineClusterGroup(open->group, NULL);
+}
+
+static DWORD send_planned_state(const struct plan_object *o, const struct cli_object *open,
+                                bool is_online)
+{
+    if (is_online)
+        return send_planned_start(o, open);
+    return o->group ? OfflineClusterResource(open->resource) : OfflineClusterGroup(open->group);
 }
 
 /* A start is refused while anything that it needs is stopping, perhaps for a run that was killed.
  * The stop may end between the refusal and the query, so one more attempt follows. */
-int request_state(const struct applying *a, const struct plan_object *o, bool is_online)
+static int request_state(const struct applying *a, const struct plan_object *o, bool is_online)
 {
     _cleanup_object_ struct cli_object open = cli_object_find(a->cli->cluster, o->kind, o->name);
-    DWORD r = open.handle ? send_planned_state(&open, is_online) : GetLastError();
+    DWORD r = open.handle ? send_planned_state(o, &open, is_online) : GetLastError();
     for (bool is_pending = true; r == ERROR_INVALID_STATE && is_pending;) {
         json_auto_t *state = read_object_part(a->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
                                               (o->group ? o->group : o)->name, ClusportPartState);
@@ -173,9 +201,37 @@ int request_state(const struct applying *a, const struct plan_object *o, bool is
             return report_unfinished_request(a->cli, o->name);
         if (is_pending)
             Sleep(PENDING_PAUSE_MS);
-        r = send_planned_state(&open, is_online);
+        r = send_planned_state(o, &open, is_online);
     }
     return judge_applied_request(a, r, ERROR_SUCCESS, is_online ? "start" : "stop", o);
+}
+
+/* On Pacemaker a group is wanted only while one of its resources is. */
+static bool stays_wanted_throughout(const struct plan_object *g)
+{
+    PLAN_FOREACH (r, g->members)
+        if (is_wanted_now(r) && !r->stops && !r->is_barred && !r->is_held)
+            return is_wanted_now(g);
+    return false;
+}
+
+/* A request for a resource would start its group again, if somebody has just stopped that. */
+int request_start(const struct applying *a, const struct plan_object *o)
+{
+    json_auto_t *wanted = o->group && stays_wanted_throughout(o->group)
+                              ? read_object_part(a->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP,
+                                                 o->group->name, ClusportPartPersistentState)
+                              : NULL;
+    if (!wanted || strcmp(json_string_value(wanted), "0") != 0)
+        return request_state(a, o, true);
+    cli_fail(a->cli, 0, "'%s' is not started: group '%s' has just been taken offline", o->name,
+             o->group->name);
+    return EXIT_FALSE;
+}
+
+int request_stop(const struct applying *a, const struct plan_object *o)
+{
+    return request_state(a, o, false);
 }
 
 int await_planned_state(const struct applying *a, const struct plan_object *o, bool is_online)

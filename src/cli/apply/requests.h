@@ -14,16 +14,20 @@ struct applying {
     const struct deadline *deadline;
 };
 
-int request_creation(const struct applying *a, const struct plan_object *o);
-/* Sets the properties and owners, except for the private properties of a resource. */
+int request_rename(const struct applying *a, const struct plan_object *o);
+/* Creates the objects with their properties, owners and dependencies. Providers come first. */
+int request_creations(const struct applying *a, struct plan_list objects);
+/* Sets the properties and owners, except for the private properties that request_parameters()
+ * sets. */
 int request_settings(const struct applying *a, const struct plan_object *o);
 /* `keeps` is as for plan_expression(). */
 int request_dependencies(const struct applying *a, const struct plan_object *r,
                          bool (*keeps)(const struct plan_object *));
-/* Adds the orders that a group lacks, or removes those that it should not have. */
-int request_orders(const struct applying *a, const struct plan_object *g, bool adds);
-int request_parameters(const struct applying *a, struct plan_list resources, bool has_early);
-int request_state(const struct applying *a, const struct plan_object *o, bool is_online);
+int request_order(const struct applying *a, const struct plan_object *g,
+                  const struct plan_object *earlier, bool adds);
+int request_parameters(const struct applying *a, struct plan_list resources);
+int request_start(const struct applying *a, const struct plan_object *o);
+int request_stop(const struct applying *a, const struct plan_object *o);
 int request_deletion(const struct applying *a, const struct plan_object *o);
 int await_planned_state(const struct applying *a, const struct plan_object *o, bool is_online);
 

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
-#include <unistd.h>
 
+#include "cli/apply/actions.h"
 #include "cli/apply/carry_out.h"
 #include "cli/apply/checks.h"
 #include "cli/apply/compare.h"
 #include "cli/apply/effects.h"
+#include "cli/apply/files.h"
 #include "cli/apply/print.h"
+#include "cli/apply/steps.h"
+#include "cli/apply/successors.h"
 #include "cli/commands.h"
 #include "cli/objects/cluster_identity.h"
 #include "cli/options.h"
@@ -19,40 +21,7 @@
 
 /* `clusport apply` makes groups equal to files. cli/apply/plan.h has the map of its parts. */
 
-constexpr size_t MAX_FILE_MIB = 64;
-
-/* ---- files ---- */
-
-/* Returns 0, -EFBIG or -errno. */
-static int read_applied_file(const char *path, struct buffer *out)
-{
-    _cleanup_close_ int fd =
-        strcmp(path, "-") == 0 ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t size = fd < 0 ? -1 : 1;
-    while (size > 0 && out->size <= MAX_FILE_MIB << 20) {
-        or_exit(buffer_reserve(out, 1 << 16) == 0 ? out : NULL);
-        size = read(fd, out->data + out->size, 1 << 16);
-        out->size += (size_t)MAX(size, 0);
-    }
-    return size < 0 ? -errno : size > 0 ? -EFBIG : 0;
-}
-
-static int read_wanted_configuration(struct wanted *w, char **paths)
-{
-    for (; *paths; paths++) {
-        _cleanup_(buffer_fini) struct buffer text = {};
-        const char *name = strcmp(*paths, "-") == 0 ? "standard input" : *paths;
-        const int r = read_applied_file(*paths, &text);
-        if (r == -EFBIG)
-            return cli_fail(w->cli, 0, "%s has more than %zu MiB", name, MAX_FILE_MIB);
-        if (r < 0)
-            return cli_fail(w->cli, 0, "cannot read %s: %s", name, strerror(-r));
-        const int exit_code = wanted_add_file(w, name, text.data, text.size);
-        if (exit_code != 0)
-            return exit_code;
-    }
-    return wanted_finish(w);
-}
+constexpr DWORD DEFAULT_MIN_UPTIME_MS = 5000;
 
 /* ---- refusals of a whole plan ---- */
 
@@ -73,7 +42,7 @@ static int refuse_files_of_other_cluster(const struct plan *p)
     while (other && is_cluster_identity(&p->present, other->key))
         other = map_next(all, other);
     PLAN_FOREACH (g, p->groups) {
-        if (!other || !g->present || !plan_touches_group(p, g))
+        if (!other || !g->present || !plan_touches_group(g))
             continue;
         _cleanup_free_ char *own = cluster_identity(&p->present);
         return cli_fail(p->cli, 0,
@@ -102,46 +71,29 @@ static int refuse_interruptions(struct cli *cli, const json_t *plan)
 
 /* ---- the command ---- */
 
-static int find_differences(struct plan *p)
-{
-    int exit_code = plan_read(p);
-    if (exit_code == 0)
-        exit_code = plan_compare(p);
-    return exit_code ? exit_code : plan_starts_and_stops(p);
-}
-
 static int make_checked_plan(struct plan *p)
 {
-    int exit_code = find_differences(p);
+    int exit_code = plan_find_differences(p);
+    if (exit_code == 0)
+        exit_code = plan_find_successors(p);
     if (exit_code == 0)
         exit_code = refuse_files_of_other_cluster(p);
-    if (exit_code == 0 && !p->present.types.is_reader)
-        exit_code = plan_check(p);
     if (exit_code == 0)
-        plan_restarts(p);
-    return exit_code;
+        exit_code = plan_check(p);
+    if (exit_code != 0)
+        return exit_code;
+    plan_restarts(p);
+    plan_make_steps(p);
+    return plan_derive_actions(p);
 }
 
-static const struct plan_object *find_touched_group(const struct plan *p)
+static void report_undeleted_objects(const struct plan *p, json_t *plan)
 {
-    PLAN_FOREACH (g, p->groups)
-        if (plan_touches_group(p, g))
-            return g;
-    return NULL;
-}
-
-/* Another program may have changed the groups meanwhile, such as a run with other files. */
-static int confirm_applied_plan(const struct plan *applied)
-{
-    _cleanup_(apply_plan_fini) struct plan p = {applied->cli, applied->wanted, applied->prunes};
-    const int exit_code = find_differences(&p);
-    const struct plan_object *g = exit_code == 0 ? find_touched_group(&p) : NULL;
-    if (g)
-        cli_fail(p.cli, 0,
-                 "group '%s' still differs from the files, and --dry-run shows how; has another "
-                 "program changed it?",
-                 g->name);
-    return g ? EXIT_FALSE : exit_code;
+    json_t *undeleted = plan_list_undeleted(p);
+    json_put(plan, "not_deleted", undeleted);
+    JSON_FOREACH (o, undeleted)
+        cli_note(p->cli, "not deleted: %s '%s'", json_text_field(o, "kind"),
+                 json_text_field(o, "name"));
 }
 
 /* People get the plan before its first step. Programs get it at the end, with "changed". */
@@ -149,7 +101,7 @@ static int show_and_follow_plan(struct plan *p, const struct deadline *deadline)
 {
     struct cli *cli = p->cli;
     json_auto_t *plan = plan_to_json(p);
-    const bool has_steps = find_touched_group(p);
+    const bool has_steps = plan_touches_any_group(p);
     int exit_code = cli->json ? EXIT_DONE : print_plan_text(plan);
     if (exit_code == 0 && cli->request.is_safe)
         exit_code = refuse_interruptions(cli, plan);
@@ -158,8 +110,8 @@ static int show_and_follow_plan(struct plan *p, const struct deadline *deadline)
         exit_code = json_is_set(plan, "differs") ? EXIT_FALSE : EXIT_DONE;
     } else if (exit_code == 0) {
         exit_code = plan_carry_out(p, deadline);
-        if (exit_code == 0 && has_steps)
-            exit_code = confirm_applied_plan(p);
+        if (exit_code != 0)
+            report_undeleted_objects(p, plan);
         if (exit_code == 0 && has_steps && !cli->json)
             puts("applied");
     }
@@ -169,12 +121,29 @@ static int show_and_follow_plan(struct plan *p, const struct deadline *deadline)
     return print_object(cli, json_incref(plan)) == EXIT_DONE ? exit_code : EXIT_ERROR;
 }
 
+/* Leaves *ret NULL without a pattern. Returns 0 or an exit code. */
+static int create_scope(const struct cli *cli, const struct value_list *patterns,
+                        struct selection **ret)
+{
+    const char *groups[MAX_VALUES + 1] = {};
+    for (int i = 0; i < patterns->count; i++)
+        if (!*(groups[i] = patterns->items[i]))
+            return cli_usage(cli, "--scope needs a pattern of group names, such as 'shop-*'");
+    const int r = patterns->count > 0 ? selection_create(NULL, groups, NULL, ret) : 0;
+    or_exit(r == -ENOMEM ? NULL : ret);
+    return r < 0 ? cli_usage(cli, "a pattern of --scope is too long, or not UTF-8") : 0;
+}
+
 static int run_apply(struct cli *cli, int argc, char **argv)
 {
-    bool prunes = false;
+    struct plan_options chosen = {.min_uptime_ms = DEFAULT_MIN_UPTIME_MS};
+    struct value_list patterns = {};
+    _cleanup_(selection_destroyp) struct selection *scope = NULL;
     DWORD timeout_ms = INFINITE;
     const struct option options[] = {
-        {.name = "--prune", .is_given = &prunes},
+        {.name = "--prune", .is_given = &chosen.prunes},
+        {.name = "--scope", .list = &patterns},
+        {.name = "--min-uptime", .duration_ms = &chosen.min_uptime_ms},
         {.name = "--timeout", .duration_ms = &timeout_ms},
         {.name = "--dry-run", .is_given = &cli->request.is_dry_run},
         {.name = "--safe", .is_given = &cli->request.is_safe},
@@ -182,10 +151,14 @@ static int run_apply(struct cli *cli, int argc, char **argv)
         {.name = "--reason", .text = &cli->request.reason},
         {}};
     int exit_code = cli_take_options(cli, &argc, argv, options, 0);
+    if (exit_code == 0)
+        exit_code = create_scope(cli, &patterns, &scope);
     if (exit_code != 0 || argc < 2)
         return exit_code ? exit_code : cli_usage(cli, "FILE is missing; - is standard input");
     _cleanup_(wanted_fini) struct wanted wanted = wanted_begin(cli);
-    exit_code = read_wanted_configuration(&wanted, argv + 1);
+    chosen.scope = scope;
+    wanted.may_be_empty = scope != NULL;
+    exit_code = wanted_read(&wanted, argv + 1);
     const struct deadline deadline = deadline_after(timeout_ms);
     if (exit_code == 0)
         exit_code = cli_open(cli);
@@ -195,27 +168,31 @@ static int run_apply(struct cli *cli, int argc, char **argv)
         exit_code = send_request_options(cli);
     if (exit_code != 0)
         return exit_code;
-    _cleanup_(apply_plan_fini) struct plan plan = {cli, &wanted, prunes};
+    _cleanup_(apply_plan_fini) struct plan plan = {cli, &wanted, chosen};
     exit_code = make_checked_plan(&plan);
     return exit_code ? exit_code : show_and_follow_plan(&plan, &deadline);
 }
 
 const struct command command_apply = {
     .name = "apply",
-    .arguments = "[--dry-run] [--prune] [--safe] [--timeout DURATION] FILE...",
+    .arguments = "[--dry-run] [--prune] [--scope PATTERN] [--safe] [--timeout DURATION] FILE...",
     .summary = "make groups equal to files that export has written",
     .help = "clusport export web >web.sh; edit web.sh; clusport apply web.sh\n"
             "Checks the files, prints a plan, carries it out, and waits (exit code 3 if a\n"
             "resource fails). What the files lack is reset in the groups that they name,\n"
-            "except secrets. A file ends with the line \"# end\"; - is standard input.\n"
+            "except secrets. A file ends with the line \"# end\"; - is standard input,\n"
+            "and a directory stands for its *.sh files.\n"
             "No shell runs. If it is interrupted, run it again.\n"
             "\n"
-            "--dry-run           only print the plan; exit code 3 if anything differs\n"
-            "--prune             stop and delete the resources that the files lack, and the\n"
-            "                    groups that have a `group delete` line\n"
-            "--safe              refuse a plan that restarts, stops or moves anything\n"
-            "--timeout DURATION  stop waiting after this time, with exit code 124\n"
-            "--reason TEXT       record a reason, which `clusport history` shows\n"
-            "--accept-data-loss  proceed even if a request may lose data",
+            "--dry-run              only print the plan; exit code 3 if anything differs\n"
+            "--prune                stop and delete the resources that the files lack, and\n"
+            "                       groups with a `group delete` line or only in the scope\n"
+            "--scope PATTERN        the files have all groups with such names: 'shop-*'\n"
+            "--safe                 refuse a plan that restarts, stops or moves anything\n"
+            "--min-uptime DURATION  how long what has started must run without a failure\n"
+            "                       before anything is deleted; 5s by default\n"
+            "--timeout DURATION     stop waiting after this time, with exit code 124\n"
+            "--reason TEXT          record a reason, which `clusport history` shows\n"
+            "--accept-data-loss     proceed even if a request may lose data",
     .run = run_apply,
 };

@@ -4,7 +4,7 @@
 
 import os
 
-from applying import GROUP, ONLINE, Applying, Commits, depend
+from applying import GROUP, ONLINE, PROMPTLY, Applying, Commits, depend
 from commands import DUMMY, CliTest, run_shell
 from files import write, write_script
 from harness import LIMIT, main
@@ -145,7 +145,8 @@ class Files(Machine):
         self.do("group create other")
         lines, before = [GROUP, self.app("db", more="RestartPeriod=1m")], self.revision()
         usual = str(self.field("resource", "db", "common")["RestartPeriod"])
-        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "kept": [], "obstacles": [], "other_groups": ["other"],
+        plan = {"version": 1, "changed": True, "differs": True, "not_compared": [], "kept": [], "obstacles": [],
+                "not_checked": [], "other_tools": [], "other_groups": ["other"],
                 "leftovers": [{"kind": "resource", "name": "old", "group": "web"}],
                 "actions": [{"action": "restart", "resource": "db", "group": "web"}],
                 "changes": [{"kind": "resource", "name": "db", "group": "web", "change": "update", "details": [
@@ -180,7 +181,7 @@ class Files(Machine):
         first = self.spawn("apply", f"{self.folder}/site")
         self.await_state("offlinepending", "db")
         first.kill()
-        second = self.spawn("apply", f"{self.folder}/site")
+        second = self.spawn("apply", *PROMPTLY, f"{self.folder}/site")
         self.assertNotEqual(second.stdout.readline(), "")  # the plan
         write(gate, "")
         self.assertEqual((second.wait(LIMIT), self.field("resource", "cache", "state")), (0, "Online"))
@@ -205,8 +206,8 @@ class Files(Machine):
         self.change(lines, ["db 1", "server 1"])
         self.do("group offline base --wait")
         self.apply(0, lines, "--dry-run")
-        self.assertIn("would also start the stopped group 'base'", self.apply(1, [*lines, self.app("new")]))
-        self.change([GROUP, self.app("server"), self.app("new"), *base, "clusport group depend base web"], ["new 1"])
+        self.change([GROUP, self.app("server"), self.app("new"), *base], ["new 1"])
+        self.change([GROUP, self.app("server"), self.app("new"), *base, "clusport group depend base web"], [])
         self.assertEqual([self.field("group", "base", key) for key in ("state", "starts_after")], ["Offline", ["web"]])
 
     def test_a_group_is_deleted_only_by_its_line_with_prune(self):
@@ -222,16 +223,52 @@ class Files(Machine):
             names = [f"r{i}" for i in range(version, version + 4)]
             path = f"{self.folder}/site"
             write(path, "\n".join([GROUP, *(self.app(name, version) for name in names), *map(depend, names, names[1:]), ONLINE, "# end"]))
-            both = [self.spawn("apply", "--prune", path) for _ in range(2)]
+            both = [self.spawn("apply", "--prune", *PROMPTLY, path) for _ in range(2)]
             errors = [each.communicate(timeout=LIMIT)[1] for each in both]
             self.assertEqual([each.returncode for each in both], [0, 0], errors)
             self.assertCountEqual(self.take_starts(), [f"{name} {version}" for name in names])
 
+    def test_an_uptime_beyond_the_timeout(self):
+        self.apply(0, [GROUP, self.app("db"), self.app("old"), ONLINE])
+        self.assertIn("not deleted: resource 'old'", self.apply(124, [GROUP, self.app("db", 2)], "--prune", "--min-uptime", "1h", "--timeout", "1s"))
+
+    def test_a_finished_job_is_no_crash(self):
+        job = "clusport resource create job --group web --type 'Generic Application' 'CommandLine=sleep 0.2' SuccessExitCodes=0"
+        self.apply(0, [GROUP, job, ONLINE], "--min-uptime", "1s")
+
     def test_limits(self):
         self.assertIn("more than 64 MiB", self.refused(1, "apply", "/dev/zero"))
-        self.assertIn("Is a directory", self.refused(1, "apply", os.curdir))
+        self.assertIn("has no *.sh file", self.refused(2, "apply", self.folder))
         self.assertIn("at most 16384 objects", self.apply(1, [f"clusport group create g{i}" for i in range(17000)]))
         self.assertIn("at most 4096", self.apply(2, [GROUP, "clusport group set web --unchecked" + " a=1" * 5000]))
+
+
+class Addresses(Machine):
+    """Stand-ins for two of the stock agents note their starts and stops."""
+
+    def setUp(self):
+        self.service = self.new_service()
+        agents = f"{self.service.folder}/ocf"
+        os.makedirs(f"{agents}/heartbeat")
+        for name in "IPaddr2", "IPv6addr":
+            write_script(f"{agents}/heartbeat/{name}", f"""cd {self.service.folder}; case $1 in
+                start) touch {name}; echo start {name} >>starts;; stop) rm -f {name}; echo stop {name} >>starts;;
+                monitor) [ -e {name} ] || exit 7;; esac""")
+        self.service.start(options=["--ocf-path", agents])
+        self.prepare(self.service.folder, self.service.environment)
+
+    def test_a_leftover_of_another_type_stops_before_its_successor_starts(self):
+        old, new = (f"clusport resource create {name} --group {group} --unchecked --type ocf:heartbeat:{rest}" for name, group, rest in (
+            ("old", "web", "IPaddr2 ip=2001:db8::1"), ("new", "other", "IPv6addr ipv6addr=2001:DB8:0::1")))
+        groups = [GROUP, ONLINE, "clusport group create other", "clusport group online other"]
+        self.apply(0, [*groups, old])
+        self.assertIn("has the address 2001:db8::1 of 'old'", self.apply(1, [*groups, new], "--prune"))
+        self.done("resource", "offline", "old", "--wait")
+        self.apply(0, [*groups, new])
+        self.assertIn("--prune stops that first", self.apply(1, [*groups, old]))
+        self.take_starts()
+        self.apply(0, [*groups, old], "--prune")
+        self.assertEqual(self.take_starts(), ["stop IPv6addr", "start IPaddr2"])
 
 
 if __name__ == "__main__":

@@ -383,6 +383,14 @@ class Files(OtherUsers):
         self.assertEqual(apply(script.replace("RestartAction=0", "RestartAction=1"), "--dry-run")[0],
                          3)
         self.assertEqual(apply(script)[0], 1)
+        self.assertIn("not checked for a read-only user: the agents'",
+                      apply(script.replace("RestartAction=0", "RestartAction=1"), "--dry-run")[1])
+        for line, complaint in (
+                ("resource create ip --group web --type 'IP Address' Address=10.0.0.1111", "not an IP address"),
+                ("resource create ip --group web --type 'IP Address'", "needs Address"),
+                ("group set web Descripton=x", "no property 'Descripton'"),
+                ("resource set app StopMode=grup", "is not one of")):
+            self.assertIn(complaint, apply(script.replace("\n# end", f"\nclusport {line}\n# end"), "--dry-run")[1])
         theirs = subprocess.run([*AS_READER, CLUSPORT, "export"], capture_output=True, text=True)
         self.assertEqual(run_shell("-c", "clusport apply -", input=theirs.stdout).returncode, 2)
         self.assertEqual(self.done("export", "web"), script)
