@@ -1,14 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/watch/output.h"
 
+#include <errno.h>
 #include <limits.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdio_ext.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/clock.h"
 #include "base/quote.h"
+#include "cli/session/outages.h"
 #include "cli/text/names.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
@@ -25,6 +30,23 @@ DWORD watch_output_begin(const struct cli *cli)
     return cli->json                    ? CLUSPORT_FORMAT_JSON
            : terminal_width() < INT_MAX ? CLUSPORT_FORMAT_SHORT_TEXT
                                         : CLUSPORT_FORMAT_TEXT;
+}
+
+static void *end_with_output_reader(void *unused)
+{
+    struct pollfd output = {.fd = STDOUT_FILENO};
+    while (poll(&output, 1, -1) < 0 && errno == EINTR)
+        ;
+    if (output.revents & POLLERR)
+        kill(getpid(), SIGPIPE);
+    return unused;
+}
+
+void watch_output_end_with_reader(void)
+{
+    pthread_t thread;
+    if (start_thread(&thread, end_with_output_reader, NULL))
+        pthread_detach(thread);
 }
 
 bool watch_output_is_pending(void)

@@ -14,6 +14,8 @@
 DWORD watch_output_begin(const struct cli *cli);
 void watch_output_print(const struct cli *cli, const CLUSPORT_NOTIFICATION *n,
                         const struct actor_context *actors);
+/* Makes the program end when the reader of its output has ended, as the next write would. */
+void watch_output_end_with_reader(void);
 bool watch_output_is_pending(void);
 bool watch_output_is_full(void);
 

@@ -8,7 +8,7 @@
 
 /* A state is read again after any change of its own objects, and after those changes of others that
  * its parts can show, such as a new name. A needless signal costs a read, and a missing one leaves
- * the program wrong. tests/system/lib/test_state_model.c checks this choice. */
+ * the program wrong. tests/system/lib/test_state_model.py checks this choice. */
 
 struct alarm_kinds {
     char text[512];

@@ -171,6 +171,13 @@ static bool follow_alarm_locked(struct notify_port *p, int64_t until_ms)
     return false;
 }
 
+/* Waits until the alarm has said something, at the latest whether it is current. */
+static void confirm_alarm_locked(struct notify_port *p)
+{
+    alarm_ask_again(p->states->alarm);
+    follow_alarm_locked(p, SCHEDULE_NEVER);
+}
+
 /* Releases the lock in the meantime. */
 static void read_state_locked(struct notify_port *p)
 {
@@ -182,10 +189,10 @@ static void read_state_locked(struct notify_port *p)
     const int64_t now_ms = clock_now_ms(CLOCK_MONOTONIC);
     if (error != 0 || *state->szStale) {
         schedule_note_failed_read(&s->schedule, now_ms);
-        if (error != 0)
-            note_service_error_locked(p, error);
-        else
+        if (error == 0)
             become_stale_locked(p, state->szStale);
+        else if (alarm_is_current(s->alarm, s->schedule.turn)) /* else it has a better reason */
+            note_service_error_locked(p, error);
         return;
     }
     state->ullTurn = s->schedule.turn;
@@ -200,10 +207,8 @@ static void judge_state_locked(struct notify_port *p)
     struct notify_states *s = p->states;
     const bool is_wanted = schedule_wants(&s->schedule, s->held->szDigest);
     /* A successor waits only for work that the leader knows of, and no event precedes a retry. */
-    const bool is_unannounced = s->has_reader && !s->is_working;
-    if (is_wanted && (is_unannounced || !alarm_is_current(s->alarm, s->held->ullTurn))) {
-        alarm_ask_again(s->alarm);
-        follow_alarm_locked(p, SCHEDULE_NEVER);
+    if (is_wanted && s->has_reader && !s->is_working) {
+        confirm_alarm_locked(p);
         return;
     }
     const bool was_ready = notify_states_ready_locked(p);
@@ -246,17 +251,15 @@ static void take_next_step_locked(struct notify_port *p)
     int64_t until_ms;
     if (s->schedule.held_until_ms == 0)
         free(TAKE_PTR(s->held));
-    switch (schedule_next(&s->schedule, now_ms, &until_ms)) {
-    case SCHEDULE_READ:
-        read_state_locked(p);
-        break;
-    case SCHEDULE_JUDGE:
-        judge_state_locked(p);
-        break;
-    case SCHEDULE_WAIT:
+    const enum schedule_step step = schedule_next(&s->schedule, now_ms, &until_ms);
+    if (step == SCHEDULE_WAIT)
         await_next_step_locked(p, now_ms, until_ms);
-        break;
-    }
+    else if (!alarm_is_current(s->alarm, s->schedule.turn)) /* that signal is still unread */
+        confirm_alarm_locked(p);
+    else if (step == SCHEDULE_READ)
+        read_state_locked(p);
+    else
+        judge_state_locked(p);
 }
 
 static void *notify_states_thread_main(void *argument)
