@@ -7,6 +7,7 @@
 
 #include "agent/timeouts.h"
 #include "base/corosync_wait.h"
+#include "change/effects.h"
 #include "model/model.h"
 
 /* An engine decides, or follows Pacemaker's decisions, and acts. Only the engine writes the model.
@@ -30,9 +31,13 @@ struct engine_action {
 
 /* A question about what a request would do. The asker embeds it in its own struct. */
 struct engine_preview {
-    /* `text` is the JSON of ClusportPreviewRequest(), or after an error a sentence for people, ""
-     * or NULL. */
-    void (*done)(struct engine_preview *p, uint32_t code, const char *text);
+    /* After an error, `reason` is a sentence for people, "" or NULL. */
+    void (*done)(struct engine_preview *p, uint32_t code, const char *reason);
+    struct effects effects; /* the engine fills this empty list, and the asker frees it */
+    /* If not NULL, the question is about this file in XML and has no commands. Only Pacemaker's
+     * engine answers it, and done() finds the adapter's whole `result`. */
+    const char *configuration;
+    const json_t *result;
     uint64_t token; /* the engine may set it for a move, whose command then needs no second check */
     size_t refused; /* index of the command for which preview() has returned an error */
     bool seeks_old_data; /* the actions may be left out if no replica is behind its primary */

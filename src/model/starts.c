@@ -5,6 +5,60 @@
 #include "model/disk.h"
 #include "model/shown_state.h"
 
+/* ---- the rules of dependencies ---- */
+
+void starts_walk(const struct start_walk *w, const struct resource *r)
+{
+    if (!w->enter(r, w->context))
+        return;
+    for (size_t i = 0, end; i < r->providers.count; i = end) {
+        bool has_one = false;
+        end = dependency_alternatives(r, i);
+        for (size_t k = i; k < end; k++)
+            has_one |= w->is_coming_up(r->providers.items[k], w->context);
+        for (size_t k = i; k < end; k++)
+            if (!has_one || w->is_coming_up(r->providers.items[k], w->context))
+                starts_walk(w, r->providers.items[k]);
+    }
+    if (w->leave)
+        w->leave(r, w->context);
+}
+
+bool resource_can_run_without(const struct resource *r, const struct pointer_list *gone,
+                              provider_test *can_use, const void *context)
+{
+    for (size_t i = 0, end; i < r->providers.count; i = end) {
+        bool found = false;
+        end = dependency_alternatives(r, i);
+        for (size_t k = i; k < end && !found; k++)
+            found = !list_contains(gone, r->providers.items[k]) &&
+                    can_use(r, r->providers.items[k], context);
+        if (!found)
+            return false;
+    }
+    return true;
+}
+
+int stops_add_dependents(struct pointer_list *stopping, provider_test *can_use, const void *context)
+{
+    int e = 0;
+    for (size_t i = 0; i < stopping->count && e == 0; i++) {
+        const struct pointer_list *all = &((struct resource *)stopping->items[i])->dependents;
+        for (size_t k = 0; k < all->count && e == 0; k++)
+            if (!list_contains(stopping, all->items[k]) &&
+                !resource_can_run_without(all->items[k], stopping, can_use, context))
+                e = list_append_once(stopping, all->items[k]);
+    }
+    return e;
+}
+
+/* ---- commands ---- */
+
+bool command_is_online(const struct model_command *in)
+{
+    return in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_ONLINE_RESOURCE;
+}
+
 const struct group *command_find_started_group(const struct model *m,
                                                const struct model_command *in)
 {
@@ -36,29 +90,44 @@ static int starts_add_earlier_groups(struct starts *s, const struct model *m, co
     return e;
 }
 
-static bool is_on_its_way(const struct starts *s, const struct resource *r)
+struct start_listing {
+    struct pointer_list *resources;
+    int error;
+};
+
+static bool is_on_its_way(const struct resource *r, void *context)
 {
+    const struct start_listing *l = context;
     const uint32_t state = object_shown_state(&r->o);
-    return list_contains(&s->resources, r) ||
+    return list_contains(l->resources, r) ||
            (r->want_online && (state == RESOURCE_ONLINE || state == RESOURCE_ONLINE_PENDING));
 }
 
-/* If one of several alternatives is online or coming up, the others stay as they are. */
+static bool list_started_resource(const struct resource *r, void *context)
+{
+    struct start_listing *l = context;
+    if (l->error || list_contains(l->resources, r))
+        return false;
+    l->error = list_append_once(l->resources, (void *)r);
+    return true;
+}
+
 static int starts_add_with_providers(struct starts *s, const struct resource *r)
 {
-    if (list_contains(&s->resources, r))
-        return 0;
-    int e = list_append(&s->resources, (void *)r);
-    for (size_t i = 0, end; i < r->providers.count && e == 0; i = end) {
-        bool has_one = false;
-        end = dependency_alternatives(r, i);
-        for (size_t k = i; k < end; k++)
-            has_one |= is_on_its_way(s, r->providers.items[k]);
-        for (size_t k = i; k < end && e == 0; k++)
-            if (!has_one || is_on_its_way(s, r->providers.items[k]))
-                e = starts_add_with_providers(s, r->providers.items[k]);
-    }
-    return e;
+    struct start_listing l = {.resources = &s->resources};
+    starts_walk(&(struct start_walk){.is_coming_up = is_on_its_way,
+                                     .enter = list_started_resource,
+                                     .context = &l},
+                r);
+    return l.error;
+}
+
+bool resources_include_failed(const struct pointer_list *resources)
+{
+    for (size_t i = 0; i < resources->count; i++)
+        if (((const struct object *)resources->items[i])->state == RESOURCE_FAILED)
+            return true;
+    return false;
 }
 
 bool resource_awaits_start(const struct resource *r)
@@ -161,7 +230,7 @@ int command_list_starts(const struct model *m, const struct model_command *in, s
         e = starts_add_group(ret, g);
     else
         e = starts_add_with_providers(ret, model_resource(m, in->object_id));
-    return e < 0 ? e : starts_add_earlier_groups(ret, m, g);
+    return e < 0 || (in->number & ONLINE_ALONE) ? e : starts_add_earlier_groups(ret, m, g);
 }
 
 void starts_fini(struct starts *s)

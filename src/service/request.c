@@ -10,11 +10,10 @@
 #include "base/text.h"
 #include "model/reconfiguration.h"
 #include "rpc/result.h"
-#include "service/guard/disk_guard.h"
 #include "service/guard/disk_paths.h"
-#include "service/guard/replica_guard.h"
+#include "service/guard/judge.h"
+#include "service/guard/prediction.h"
 #include "service/ops/codes.h"
-#include "service/ops/stray_units.h"
 #include "service/setting_warnings.h"
 
 #define PENDING_ACCURACY_USEC 10000u
@@ -28,6 +27,7 @@ static void service_client_close(void *data)
     if (*c->holder)
         readers_end(c->service, c->holder);
     free(c->request_reason);
+    prediction_release(c->prediction);
     json_decref(c->failing_listeners);
     map_destroy(c->loss_handles);
     free(c);
@@ -264,6 +264,8 @@ static void on_request_durable(struct pipeline_wait *w, uint32_t error)
 {
     struct request *r = container_of(w, struct request, flight.wait);
     r->pending_timer = sd_event_source_disable_unref(r->pending_timer);
+    if (!error && request_judge_continue(r))
+        return;
     rpc_call_explain(r->call, r->flight.reason);
     if (!error)
         add_warning_to_reply(r);
@@ -328,7 +330,7 @@ static void note_edited_resources(struct request *r, const struct model_command 
             ids->count++;
 }
 
-static void request_submit(struct request *r, struct model_command *command)
+void request_submit(struct request *r, struct model_command *command)
 {
     const struct principal *client = rpc_call_principal(r->call);
     command->actor.program = client->program;
@@ -336,7 +338,6 @@ static void request_submit(struct request *r, struct model_command *command)
     command->actor.pid = client->pid;
     command->detail = r->client->request_reason;
     note_edited_resources(r, command);
-    disk_paths_pass_override(r, command);
     r->flight.wait.done = on_request_durable;
     if (r->pending_usec) /* without the timer the caller times out */
         sd_event_add_time(r->service->loop, &r->pending_timer, CLOCK_MONOTONIC, r->pending_usec,
@@ -350,29 +351,14 @@ static void request_submit(struct request *r, struct model_command *command)
     request_answer(r, code);
 }
 
-static void on_replicas_guarded(struct request *r, struct model_command *command)
-{
-    stray_units_stop(r, command, request_submit);
-}
-
-static void on_disks_guarded(struct request *r, struct model_command *command, size_t, void *)
-{
-    replica_guard_check(r, command, on_replicas_guarded);
-}
-
 void request_end(struct request *r, struct model_command *command, uint32_t code)
 {
     if (!code)
         code = setting_warnings_prepare(r, command);
-    if (!code && command->kind != COMMAND_NONE)
-        code = disk_guard_check(r, command, 1, on_disks_guarded, NULL);
-    if (code == REQUEST_PENDING)
-        return;
-    if (code || command->kind == COMMAND_NONE) {
+    if (code || command->kind == COMMAND_NONE)
         request_answer(r, code);
-        return;
-    }
-    replica_guard_check(r, command, on_replicas_guarded);
+    else
+        request_judge(r, command, 1, 0, NULL);
 }
 
 /* Without the leader's answer, the last known state decides. */

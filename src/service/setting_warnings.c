@@ -159,5 +159,5 @@ uint32_t setting_warnings_prepare(struct request *r, const struct model_command 
         return ERR_SUCCESS;
     if (buffer_append(&warnings, "", 1) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    return request_set_text(r, (const char *)warnings.data + strlen("; "), &r->warning);
+    return request_add_warning(r, (const char *)warnings.data + strlen("; "));
 }

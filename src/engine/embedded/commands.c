@@ -63,7 +63,7 @@ static uint32_t handle_online_resource(struct failover *f, const struct model_co
         return pending_or_success(r->o.state);
     uint32_t code = failover_check_online_resource(f, r);
     if (code == ERR_SUCCESS)
-        code = order_begin(f, r->group);
+        code = order_begin(f, r->group, in);
     if (code != ERR_SUCCESS)
         return code;
     model_record_wanted(f->model, &r->group->o, true);
@@ -196,7 +196,7 @@ static uint32_t handle_online_group(struct failover *f, const struct model_comma
     const struct group *g = model_group(f->model, in->object_id);
     uint32_t code = g ? failover_check_online_group(f, g, in) : ERR_GROUP_NOT_FOUND;
     if (code == ERR_SUCCESS)
-        code = order_begin(f, g);
+        code = order_begin(f, g, in);
     if (code != ERR_SUCCESS)
         return code;
     model_record_wanted(f->model, &g->o, true);

@@ -41,11 +41,10 @@ void failover_set_watched_until(struct failover *f, int64_t until_ms);
 /* Applies a command like model_apply(), and decides what follows. ERROR_IO_PENDING means that it is
  * accepted and takes time. */
 uint32_t failover_apply(struct failover *f, const struct model_command *in);
-/* Appends what a request would do, as the JSON of ClusportPreviewRequest() with a NUL. Needs no
- * transaction. Returns the Win32 code with which the request would be refused, and then the index
- * of that command in *refused. */
+/* Lists what a request would do. Needs no transaction. Returns the Win32 code with which the
+ * request would be refused, and then the index of that command in *refused. */
 uint32_t failover_preview(const struct failover *f, const struct model_command *in, size_t count,
-                          size_t *refused, struct buffer *out);
+                          size_t *refused, struct effects *out);
 /* Handles the result of an operation. exit_code is an enum agent_exit, and `detail` and `failure`
  * are those of agent_done_fn. A result that is no longer awaited changes nothing. */
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,

@@ -216,8 +216,7 @@ void order_follow_disk(struct failover *f, const struct managed_resource *m)
 void order_apply_override(struct failover *f, const struct model_command *in)
 {
     _cleanup_(starts_fini) struct starts starts = {};
-    if ((in->kind != COMMAND_ONLINE_GROUP && in->kind != COMMAND_ONLINE_RESOURCE) ||
-        in->number != ONLINE_BENEATH_DISKS)
+    if (!command_is_online(in) || !(in->number & ONLINE_BENEATH_DISKS))
         return;
     failover_fail_on_error(f, command_list_starts(f->model, in, &starts));
     for (size_t i = 0; i < starts.resources.count; i++) {
@@ -358,10 +357,10 @@ void order_follow_group(struct failover *f, const struct group *g)
     lower_first_priority(f);
 }
 
-uint32_t order_begin(struct failover *f, const struct group *g)
+uint32_t order_begin(struct failover *f, const struct group *g, const struct model_command *in)
 {
     _cleanup_(start_order_fini) struct start_order before = {0};
-    if (!model_has_start_order(f->model))
+    if (!model_has_start_order(f->model) || (in->number & ONLINE_ALONE))
         return ERR_SUCCESS;
     failover_fail_on_error(f, start_order_closure(f->model, g, &before));
     for (size_t i = 0; i < before.groups.count; i++) {

@@ -2,10 +2,10 @@
 #include <errno.h>
 
 #include "base/error.h"
-#include "base/json_write.h"
 #include "engine/embedded/manager.h"
 #include "model/disk_wait.h"
 #include "model/reconfiguration.h"
+#include "model/starts.h"
 
 /* Says what the failover manager would do for a request, if each operation succeeds. It changes
  * nothing. */
@@ -38,29 +38,28 @@ static bool will_run(const struct preview *p, const struct resource *r)
            list_contains(&p->starts, r);
 }
 
-/* Returns whether one of the alternatives from `first` to `end` will run. */
-static bool will_have_provider(const struct preview *p, const struct resource *r, size_t first,
-                               size_t end)
+static bool is_previewed_to_run(const struct resource *r, void *context)
 {
-    for (size_t k = first; k < end; k++)
-        if (will_run(p, r->providers.items[k]))
-            return true;
-    return false;
+    return will_run(context, r);
 }
 
-/* Follows managed_plan_online(). */
+static bool begins_previewed_start(const struct resource *r, void *context)
+{
+    const struct preview *p = context;
+    return !p->error && !will_run(p, r) && managed_can_begin_start(managed_of(p->f, r));
+}
+
+static void note_previewed_start(const struct resource *r, void *context)
+{
+    struct preview *p = context;
+    preview_check(p, list_append_once(&p->starts, (void *)r));
+}
+
 static void preview_start(struct preview *p, const struct resource *r)
 {
-    if (p->error || will_run(p, r) || r->o.state == RESOURCE_OFFLINE_PENDING ||
-        !managed_can_run(managed_of(p->f, r)))
-        return;
-    for (size_t i = 0, end; i < r->providers.count; i = end) {
-        end = dependency_alternatives(r, i);
-        const bool is_there = will_have_provider(p, r, i, end);
-        for (size_t k = i; k < end && !is_there; k++)
-            preview_start(p, r->providers.items[k]);
-    }
-    preview_check(p, list_append_once(&p->starts, (void *)r));
+    starts_walk(
+        &(struct start_walk){is_previewed_to_run, begins_previewed_start, note_previewed_start, p},
+        r);
 }
 
 static void preview_start_group(struct preview *p, const struct group *g)
@@ -69,14 +68,15 @@ static void preview_start_group(struct preview *p, const struct group *g)
         preview_start(p, g->resources.items[i]);
 }
 
+static bool will_provider_run(const struct resource *, const struct resource *provider,
+                              const void *context)
+{
+    return will_run(context, provider);
+}
+
 static bool will_have_providers(const struct preview *p, const struct resource *r)
 {
-    bool has_all = true;
-    for (size_t i = 0, end; has_all && i < r->providers.count; i = end) {
-        end = dependency_alternatives(r, i);
-        has_all = will_have_provider(p, r, i, end);
-    }
-    return has_all;
+    return resource_can_run_without(r, &(struct pointer_list){}, will_provider_run, p);
 }
 
 static bool returns_with_providers(const struct preview *p, const struct resource *r)
@@ -86,12 +86,14 @@ static bool returns_with_providers(const struct preview *p, const struct resourc
 }
 
 /* Starts the resource, or the whole group if `r` is NULL. */
-static void preview_online(struct preview *p, const struct group *g, const struct resource *r)
+static void preview_online(struct preview *p, const struct model_command *in, const struct group *g,
+                           const struct resource *r)
 {
     _cleanup_(start_order_fini) struct start_order before = {0};
     if (r && will_run(p, r))
         return;
-    preview_check(p, start_order_closure(p->f->model, g, &before));
+    if (!(in->number & ONLINE_ALONE))
+        preview_check(p, start_order_closure(p->f->model, g, &before));
     for (size_t i = 0; i < before.groups.count; i++)
         preview_start_group(p, before.groups.items[i]);
     if (r)
@@ -130,7 +132,7 @@ static uint32_t preview_resource_request(struct preview *p, const struct model_c
     if (is_cleanup && !is_down)
         return ERR_SUCCESS;
     if (in->kind == COMMAND_ONLINE_RESOURCE || is_cleanup || (is_restart && is_down)) {
-        preview_online(p, r->group, r);
+        preview_online(p, in, r->group, r);
         return failover_check_online_resource(p->f, r);
     }
     p->named = r;
@@ -147,7 +149,7 @@ static uint32_t preview_group_request(struct preview *p, const struct model_comm
     if (in->kind == COMMAND_MOVE_GROUP)
         return failover_check_move(p->f, g, in);
     if (in->kind == COMMAND_ONLINE_GROUP) {
-        preview_online(p, g, NULL);
+        preview_online(p, in, g, NULL);
         return failover_check_online_group(p->f, g, in);
     }
     for (size_t i = 0; i < g->resources.count; i++)
@@ -230,39 +232,28 @@ static void preview_disk_waits(struct preview *p)
     preview_check(p, failover_add_stopping(p->f, &p->stranded));
 }
 
-static void put_action_node(struct buffer *out, const char *name, const struct node *n)
-{
-    json_key(out, name);
-    if (n)
-        json_put_text(out, n->o.name);
-    else
-        json_put_null(out);
-}
-
-static void put_preview_action(const struct preview *p, const struct pointer_list *list,
-                               const struct resource *r, struct buffer *out)
+static void add_previewed_effect(struct preview *p, const struct pointer_list *list,
+                                 const struct resource *r, struct effects *out)
 {
     const bool is_stranded = list == &p->restarts && list_contains(&p->stranded, r);
     const bool starts = list == &p->starts, stops = list == &p->stops || is_stranded;
     if (!starts && r->o.state != RESOURCE_ONLINE && r->o.state != RESOURCE_ONLINE_PENDING)
         return;
-    json_begin(out, '{');
-    json_key(out, "action");
-    json_put_text(out, starts ? "start" : stops ? "stop" : "restart");
-    json_key(out, "resource");
-    json_put_text(out, r->o.name);
-    json_key(out, "group");
-    json_put_text(out, r->group->o.name);
-    put_action_node(out, "from", starts ? NULL : resource_node(r));
-    put_action_node(out, "to", stops ? NULL : resource_node(r));
-    json_key(out, "unasked");
-    json_put_flag(out, is_stranded ||
-                           (stops ? p->named && r != p->named : !starts && p->is_restart_unasked));
-    json_end(out, '}');
+    const char *node = resource_node(r) ? resource_node(r)->o.name : NULL;
+    const bool is_unasked = stops ? p->named && r != p->named : !starts && p->is_restart_unasked;
+    const struct effect e = {.action = starts  ? ACTION_START
+                                       : stops ? ACTION_STOP
+                                               : ACTION_RESTART,
+                             .resource = r->o.name,
+                             .group = r->group->o.name,
+                             .from = starts ? NULL : node,
+                             .to = stops ? NULL : node,
+                             .is_unasked = is_stranded || is_unasked};
+    preview_check(p, effects_add(out, e));
 }
 
 uint32_t failover_preview(const struct failover *f, const struct model_command *in, size_t count,
-                          size_t *refused, struct buffer *out)
+                          size_t *refused, struct effects *out)
 {
     _cleanup_(preview_fini) struct preview p = {.f = f};
     for (size_t i = 0; i < count; i++) {
@@ -273,16 +264,11 @@ uint32_t failover_preview(const struct failover *f, const struct model_command *
         }
     }
     preview_disk_waits(&p);
-    json_begin(out, '{');
-    json_key(out, "actions");
-    json_begin(out, '[');
     for (size_t i = p.stops.count; i > 0; i--)
-        put_preview_action(&p, &p.stops, p.stops.items[i - 1], out);
+        add_previewed_effect(&p, &p.stops, p.stops.items[i - 1], out);
     for (size_t i = 0; i < p.restarts.count; i++)
-        put_preview_action(&p, &p.restarts, p.restarts.items[i], out);
+        add_previewed_effect(&p, &p.restarts, p.restarts.items[i], out);
     for (size_t i = 0; i < p.starts.count; i++)
-        put_preview_action(&p, &p.starts, p.starts.items[i], out);
-    json_end(out, ']');
-    json_end(out, '}');
-    return p.error || buffer_append(out, "", 1) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+        add_previewed_effect(&p, &p.starts, p.starts.items[i], out);
+    return p.error ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }

@@ -66,34 +66,10 @@ static uint32_t put_start(struct buffer *out, uint64_t number, const struct mode
     return put_switch(out, number, "online", &starts.resources, &starts.groups);
 }
 
-/* Returns whether r still has an online provider for each dependency without the resources in
- * `gone`. */
-static bool can_run_without(const struct resource *r, const struct pointer_list *gone)
+static bool is_provider_online(const struct resource *, const struct resource *provider,
+                               const void *)
 {
-    for (size_t i = 0, end; i < r->providers.count; i = end) {
-        bool found = false;
-        end = dependency_alternatives(r, i);
-        for (size_t k = i; k < end; k++)
-            found = found || (!list_contains(gone, r->providers.items[k]) &&
-                              ((struct object *)r->providers.items[k])->state == RESOURCE_ONLINE);
-        if (!found)
-            return false;
-    }
-    return true;
-}
-
-/* Lists the resource and all dependents that cannot run without it. */
-static int list_stopping(const struct resource *r, struct pointer_list *ret)
-{
-    int result = list_append(ret, (void *)r);
-    for (size_t i = 0; i < ret->count && result == 0; i++) {
-        const struct pointer_list *dependents = &((struct resource *)ret->items[i])->dependents;
-        for (size_t k = 0; k < dependents->count && result == 0; k++)
-            if (!list_contains(ret, dependents->items[k]) &&
-                !can_run_without(dependents->items[k], ret))
-                result = list_append_once(ret, dependents->items[k]);
-    }
-    return result;
+    return provider->o.state == RESOURCE_ONLINE;
 }
 
 /* A paused node that keeps its groups starts nothing more. */
@@ -115,7 +91,8 @@ static uint32_t encode_switch_resource(const struct model *m, uint64_t number,
             return ERR_SHARING_PAUSED;
         return put_start(line, number, m, in);
     }
-    if (list_stopping(r, &stopping) < 0)
+    if (list_append(&stopping, (void *)r) < 0 ||
+        stops_add_dependents(&stopping, is_provider_online, NULL) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return put_switch(line, number, "offline", &stopping, &(struct pointer_list){0});
 }

@@ -2,25 +2,24 @@
 #ifndef SERVICE_GUARD_DISK_GUARD_H
 #define SERVICE_GUARD_DISK_GUARD_H
 
-#include "service/request.h"
+#include "service/guard/disk_claims.h"
+#include "service/guard/guard.h"
 
 /* Refuses requests that would give a file system a second owner on another node, or would mount it
  * on another node than the one that has it mounted by hand, or may have. A client can accept the
  * loss of data for all but a second owner, which would outlast the request.
  *
  * On a single machine it refuses only a second owner whose mount the stop of the first would take,
- * or the reverse. That corrupts nothing, so a client can accept it.
- *
- * The agent of a Physical Disk looks for processes that hold its device. If the client has accepted
- * the loss of data, the nodes note the present ones for it before the request goes on. */
+ * or the reverse. That corrupts nothing, so a client can accept it. */
+guard_function disk_guard_judge;
 
-typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
-                               void *context);
+/* These functions tell judge.c what to ask the nodes. */
 
-/* Returns ERROR_SUCCESS if the commands need no check, or another Win32 code. After
- * REQUEST_PENDING it has either answered the request or called passed() with copies of the
- * commands, or will do so when the nodes have answered. Their data must be in the call's arena. */
-uint32_t disk_guard_check(struct request *r, const struct model_command *commands, size_t count,
-                          disk_guard_passed *passed, void *context);
+/* Lists the claims as they would be after the request, or none if it concerns no disk. Returns 0 or
+ * -ENOMEM; the caller calls disk_claims_fini() in both cases. */
+int disk_guard_list_claims(const struct guard_case *gc, struct disk_claims *all);
+bool disk_guard_needs_answers(const struct guard_case *gc, const struct disk_claims *all);
+/* Returns whether the node has named a writer that would make the guard refuse the request. */
+bool disk_guard_minds_writer(const struct guard_case *gc, const char *node);
 
 #endif

@@ -5,13 +5,11 @@
 #include <string.h>
 
 #include "base/json_read.h"
-#include "base/json_text.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/colocation.h"
 #include "model/disk.h"
 #include "model/disk_wait.h"
-#include "model/starts.h"
 
 /* ---- notes ---- */
 
@@ -249,7 +247,7 @@ static bool is_directory_provided(const struct path_notes *n, const struct resou
     return has_disk_at_directory(n, providers, disk);
 }
 
-static uint32_t refuse_start_beneath_disk(struct request *r, const struct path_notes *n,
+static uint32_t refuse_start_beneath_disk(struct verdict *v, const struct path_notes *n,
                                           const struct resource *user, const struct property *p)
 {
     _cleanup_(list_fini) struct pointer_list before_user = {0}, before_disk = {0};
@@ -265,11 +263,11 @@ static uint32_t refuse_start_beneath_disk(struct request *r, const struct path_n
     _cleanup_free_ char *remedy = format_dependency_remedy(user, disk);
     if (!remedy)
         return ERR_NOT_ENOUGH_MEMORY;
-    request_explain(r,
-                    "'%s' has its %s on the disk '%s', but does not depend on it, and could write "
-                    "beneath it; run '%s' first, or repeat the request with --accept-data-loss",
-                    user->o.name, p->name, disk->o.name, remedy);
-    return ERR_DEPENDENCY_NOT_FOUND;
+    return verdict_refuse(v, ERR_DEPENDENCY_NOT_FOUND,
+                          "'%s' has its %s on the disk '%s', but does not depend on it, and could "
+                          "write beneath it; run '%s' first, or repeat the request with "
+                          "--accept-data-loss",
+                          user->o.name, p->name, disk->o.name, remedy);
 }
 
 /* A move, a failover or a restart that is under way starts the resource anyway. */
@@ -281,44 +279,34 @@ static bool would_online_start(const struct resource *r)
 }
 
 /* Warns of a start that the embedded engine will hold back, unless the disk is coming too. */
-static uint32_t warn_of_disk_wait(struct request *r, const struct path_notes *n,
-                                  const struct resource *user, const struct starts *starts)
+static uint32_t warn_of_disk_wait(struct verdict *v, const struct path_notes *n,
+                                  const struct resource *user, const struct pointer_list *starts)
 {
     _cleanup_(disk_wait_fini) struct disk_wait w = {};
     if (disk_wait_find(n->model, n->directories, user, &w) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     if (w.disks.count == 0 || disk_wait_ends_soon(&w) ||
-        has_disk_at_directory(n, &starts->resources, w.disks.items[0]) ||
-        (r->warning && strlen(r->warning) > NDR_REASON_MAX / 2))
+        has_disk_at_directory(n, starts, w.disks.items[0]) ||
+        (v->warning && strlen(v->warning) > NDR_REASON_MAX / 2))
         return ERR_SUCCESS;
     const struct object *disk = w.disks.items[0];
-    _cleanup_free_ char *warning = text_format(
+    return verdict_warn(
+        v,
         "'%s' does not start until the disk '%s' is online, which holds its %s; if it "
         "needs no disk there, run 'clusport resource set %s " IGNORE_DISK_PATHS "=true'",
         user->o.name, disk->name, w.property, shell_escaped(name_for_remedy(&user->o)));
-    return warning ? request_add_warning(r, warning) : ERR_NOT_ENOUGH_MEMORY;
 }
 
-static bool is_online_command(const struct model_command *in)
+uint32_t disk_paths_judge(const struct guard_case *c, struct verdict *v)
 {
-    return in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_ONLINE_RESOURCE;
-}
-
-static bool accepts_start_beneath_disk(const struct request *r, const struct model_command *in)
-{
-    return r->ignores_resource_status || request_accepts_data_loss(r, in);
-}
-
-uint32_t disk_paths_check_online(struct request *r, const struct model_command *in)
-{
-    _cleanup_(starts_fini) struct starts starts = {0};
     json_auto_t *directories = NULL;
-    const struct model *m = request_model(r);
-    if (!is_online_command(in) || accepts_start_beneath_disk(r, in))
+    const struct model *m = c->model;
+    const struct pointer_list *starts = &c->possible->starts;
+    if (!c->possible->brings_online || c->ignores_status || c->accepts_loss)
         return ERR_SUCCESS;
-    uint32_t code = command_list_starts(m, in, &starts) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
-    for (size_t i = 0; i < starts.resources.count && !code; i++) {
-        const struct resource *user = starts.resources.items[i];
+    uint32_t code = ERR_SUCCESS;
+    for (size_t i = 0; i < starts->count && !code; i++) {
+        const struct resource *user = starts->items[i];
         if (user->o.state == RESOURCE_ONLINE || !resource_may_await_disk(user))
             continue;
         if (!directories)
@@ -327,32 +315,15 @@ uint32_t disk_paths_check_online(struct request *r, const struct model_command *
             return ERR_NOT_ENOUGH_MEMORY;
         const struct path_notes n = {.model = m, .directories = directories};
         for (size_t k = 0; k < user->o.private_.count && !code && would_online_start(user); k++)
-            code = refuse_start_beneath_disk(r, &n, user, &user->o.private_.items[k]);
+            code = refuse_start_beneath_disk(v, &n, user, &user->o.private_.items[k]);
         if (!code && !model_cluster(m)->is_mirror &&
             (user->o.state != RESOURCE_ONLINE_PENDING || !user->may_run))
-            code = warn_of_disk_wait(r, &n, user, &starts);
+            code = warn_of_disk_wait(v, &n, user, starts);
     }
     return code;
 }
 
-void disk_paths_pass_override(const struct request *r, struct model_command *command)
-{
-    if (!r->service->options->use_pacemaker && is_online_command(command) &&
-        accepts_start_beneath_disk(r, command))
-        command->number = ONLINE_BENEATH_DISKS;
-}
-
 /* ---- previews ---- */
-
-/* Returns the resource that an action stops on its node, at least for a moment, or NULL. */
-static const struct resource *resource_stopped_by(const struct model *m, const json_t *action)
-{
-    const char *verb = json_string_value(json_object_get(action, "action"));
-    const char *name = json_string_value(json_object_get(action, "resource"));
-    const bool stops =
-        text_equal(verb, "stop") || text_equal(verb, "move") || text_equal(verb, "restart");
-    return stops && name ? model_resource(m, name) : NULL;
-}
 
 static bool runs_on_foreign_disk(const struct resource *user, const struct resource *disk,
                                  const char *directory)
@@ -371,46 +342,47 @@ static bool runs_on_foreign_disk(const struct resource *user, const struct resou
 }
 
 static int add_disk_losses(const struct model *m, const struct resource *disk,
-                           const char *directory, struct pointer_list *stopped, json_t *actions)
+                           const char *directory, struct pointer_list *stopped, struct effects *all)
 {
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *user = e->value;
         if (list_contains(stopped, user) || !runs_on_foreign_disk(user, disk, directory))
             continue;
-        json_t *action =
-            json_pack("{s:s, s:s, s:s, s:s, s:n, s:b, s:s}", "action", "stop", "resource",
-                      user->o.name, "group", user->group->o.name, "from",
-                      resource_node(user)->o.name, "to", "unasked", true, "disk", disk->o.name);
-        if (json_array_append_new(actions, action) < 0 || list_append_once(stopped, e->value) < 0)
+        const struct effect loss = {.action = ACTION_STOP,
+                                    .resource = user->o.name,
+                                    .group = user->group->o.name,
+                                    .from = resource_node(user)->o.name,
+                                    .is_unasked = true,
+                                    .disk = disk->o.name};
+        if (effects_add(all, loss) < 0 || list_append_once(stopped, e->value) < 0)
             return -ENOMEM;
     }
     return 0;
 }
 
-int disk_paths_complete_preview(const struct model *m, const char *preview, struct buffer *out)
+int disk_paths_add_losses(const struct model *m, struct effects *all)
 {
     _cleanup_(list_fini) struct pointer_list stopped = {0}, disks = {0};
-    json_auto_t *parsed = NULL;
-    if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
-        return -ENOMEM;
-    json_t *actions = json_object_get(parsed, "actions");
-    for (size_t i = 0; i < json_array_size(actions); i++) {
-        const struct resource *r = resource_stopped_by(m, json_array_get(actions, i));
+    EFFECT_FOREACH (e, all) {
+        const bool stops =
+            e->action == ACTION_STOP || e->action == ACTION_MOVE || e->action == ACTION_RESTART;
+        const struct resource *r = stops ? model_resource(m, e->resource) : NULL;
         if (r && (list_append_once(&stopped, (void *)r) < 0 ||
-                  (resource_is_mount(r) && list_append_once(&disks, (void *)r) < 0)))
+                  (resource_is_mount(r) && !e->happens_anyway &&
+                   list_append_once(&disks, (void *)r) < 0)))
             return -ENOMEM;
     }
     if (disks.count == 0)
-        return buffer_append(out, preview, strlen(preview));
+        return 0;
     json_auto_t *directories = model_list_mount_directories(m);
     if (!directories)
         return -ENOMEM;
     for (size_t i = 0; i < disks.count; i++) {
         const struct resource *disk = disks.items[i];
         const char *directory = json_text_field(directories, disk->o.id);
-        if (*directory && add_disk_losses(m, disk, directory, &stopped, actions) < 0)
+        if (*directory && add_disk_losses(m, disk, directory, &stopped, all) < 0)
             return -ENOMEM;
     }
-    return json_text_append(parsed, out);
+    return 0;
 }

@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "service/request.h"
+#include "service/guard/guard.h"
 
 /* Tells clients of the resources that have a path on a disk of the cluster (model/path_disks.h),
  * and do not depend on it. An int is 0 or -ENOMEM. */
@@ -19,11 +19,8 @@ uint32_t disk_paths_warn(struct request *r, const struct rpc_texts *resource_ids
 /* Refuses an online that would start such a resource while the disk of its own group is not online,
  * if a dependency can be added. On a single machine it warns of other starts that will wait for a
  * disk. A client can accept the loss of data. */
-uint32_t disk_paths_check_online(struct request *r, const struct model_command *in);
-/* Tells the embedded engine if the client of an online has accepted that. */
-void disk_paths_pass_override(const struct request *r, struct model_command *command);
-/* Appends the preview, with an unasked stop of each resource that would lose the disk of another
- * group. */
-int disk_paths_complete_preview(const struct model *m, const char *preview, struct buffer *out);
+guard_function disk_paths_judge;
+/* Adds an unasked stop of each resource that would lose the disk of another group. */
+int disk_paths_add_losses(const struct model *m, struct effects *all);
 
 #endif

@@ -75,6 +75,12 @@ OPERATION(OnlineGroupEx)
     return group_command(r, &a->group, COMMAND_ONLINE_GROUP, command);
 }
 
+void request_limit_wait(struct request *r, uint64_t wait_ms)
+{
+    if (!r->pending_usec)
+        r->pending_usec = ((uint64_t)clock_now_ms(CLOCK_MONOTONIC) + wait_ms) * 1000;
+}
+
 /* Sets the time at which a move is answered with ERROR_IO_PENDING. `input` may be NULL. Anything
  * but CMRP_MOVE_MAX_WAIT is ignored there, even if it is no property list. */
 static void read_longest_wait(struct request *r, const struct rpc_bytes *input)
@@ -82,10 +88,8 @@ static void read_longest_wait(struct request *r, const struct rpc_bytes *input)
     _cleanup_(property_table_fini) struct property_table table = {0};
     const bool has_list = input && property_list_decode(input->data, input->size, &table) >= 0;
     const struct property *wait = has_list ? property_find(&table, CMRP_MOVE_MAX_WAIT) : NULL;
-    const uint64_t wait_ms =
-        wait && wait->format == PROPERTY_DWORD ? wait->number : DEFAULT_MOVE_WAIT_MS;
-    if (!r->pending_usec)
-        r->pending_usec = ((uint64_t)clock_now_ms(CLOCK_MONOTONIC) + wait_ms) * 1000;
+    request_limit_wait(r, wait && wait->format == PROPERTY_DWORD ? wait->number
+                                                                 : DEFAULT_MOVE_WAIT_MS);
 }
 
 OPERATION(MoveGroup)

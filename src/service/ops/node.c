@@ -57,17 +57,16 @@ OPERATION(EvictNode)
     return ERR_SUCCESS;
 }
 
-static uint32_t finish_drain(const struct request *r, const struct rpc_context *node,
-                             uint32_t result)
+uint32_t request_finish_drain(const struct request *r, const char *node_id, uint32_t result)
 {
-    const struct node *n = result == ERR_SUCCESS ? node_of(r, node) : NULL;
+    const struct node *n = result == ERR_SUCCESS ? model_node(request_model(r), node_id) : NULL;
     return n && drain_is_unfinished(request_model(r), n) ? ERR_IO_PENDING : result;
 }
 
 static uint32_t finish_pause(struct request *r, uint32_t result)
 {
     const struct cmrp_PauseNodeEx *a = r->args;
-    return a->drain ? finish_drain(r, &a->node, result) : result;
+    return a->drain ? request_finish_drain(r, payload_of(&a->node)->id, result) : result;
 }
 
 OPERATION(PauseNodeEx)
@@ -82,7 +81,7 @@ OPERATION(PauseNodeEx)
 static uint32_t finish_pause_with_target(struct request *r, uint32_t result)
 {
     const struct cmrp_PauseNodeWithDrainTarget *a = r->args;
-    return finish_drain(r, &a->node, result);
+    return request_finish_drain(r, payload_of(&a->node)->id, result);
 }
 
 OPERATION(PauseNodeWithDrainTarget)

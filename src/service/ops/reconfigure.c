@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT */
+#include "service/ops/reconfigure.h"
+
 #include "base/log.h"
 #include "base/text.h"
 #include "engine/fixed_parameter.h"
 #include "model/reconfiguration.h"
 #include "service/explain.h"
-#include "service/ops/preview.h"
 
-/* The operations that change the private properties of several resources, and preview that. */
+/* The operation that changes the private properties of several resources. */
 
 static uint32_t check_asked_part(struct request *r, const struct resource *resource,
                                  const struct model_command *part)
@@ -25,7 +26,7 @@ static uint32_t check_asked_part(struct request *r, const struct resource *resou
         reason = explain_refusal(m, part, code);
     if (code)
         request_explain(r, "resource '%s': %s", o->name, reason ? reason : error_sentence(code));
-    else if (unusual && r->op == &private_op_Reconfigure)
+    else if (unusual && rpc_op_is_command(r->op, r->args))
         log_warning("unusual_value name=%s reason=%s", log_quote(o->name), log_quote(unusual));
     return code;
 }
@@ -74,8 +75,8 @@ static uint32_t take_failed_dependents(struct request *r, struct pointer_list *n
     return code;
 }
 
-static uint32_t make_reconfiguration(struct request *r, const struct rpc_bytes *asked,
-                                     struct model_command *ret)
+uint32_t reconfigure_make_command(struct request *r, const struct rpc_bytes *asked,
+                                  struct model_command *ret)
 {
     _cleanup_(list_fini) struct pointer_list named = {};
     _cleanup_(buffer_fini) struct buffer data = {};
@@ -102,27 +103,7 @@ static uint32_t make_reconfiguration(struct request *r, const struct rpc_bytes *
     return code;
 }
 
-/* Makes the request, or previews it if `preview` is not NULL. */
-static uint32_t serve_reconfiguration(struct request *r, const struct rpc_bytes *parts,
-                                      struct rpc_bytes *preview)
-{
-    struct model_command *command = request_alloc(r, sizeof(*command));
-    const uint32_t code = command ? make_reconfiguration(r, parts, command) : ERR_NOT_ENOUGH_MEMORY;
-    if (code)
-        return code;
-    if (preview)
-        return preview_commands(r, command, 1, preview);
-    request_end(r, command, ERR_SUCCESS);
-    return REQUEST_PENDING;
-}
-
 PRIVATE_OPERATION(Reconfigure)
 {
-    return serve_reconfiguration(r, &a->parts, NULL);
-}
-
-PRIVATE_OPERATION(PreviewReconfigure)
-{
-    const uint32_t code = request_check_access(r, ACCESS_ALL);
-    return code ? code : serve_reconfiguration(r, &a->parts, &a->preview);
+    return reconfigure_make_command(r, &a->parts, command);
 }

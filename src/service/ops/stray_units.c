@@ -400,11 +400,16 @@ static bool is_any_stopped_again(const struct model *m, const struct model_comma
     return r && is_stopped_again(r, in);
 }
 
+static bool may_stop_strays(const struct request *r, const struct model_command *in)
+{
+    return is_any_stopped_again(request_model(r), in) && !r->service->options->is_replayed &&
+           pipeline_knows_states(r->service->pipeline);
+}
+
 void stray_units_stop(struct request *r, struct model_command *command,
                       stray_units_stopped *stopped)
 {
-    if (!is_any_stopped_again(request_model(r), command) || r->service->options->is_replayed ||
-        !pipeline_knows_states(r->service->pipeline)) {
+    if (!may_stop_strays(r, command)) {
         stopped(r, command);
         return;
     }
@@ -420,5 +425,57 @@ void stray_units_stop(struct request *r, struct model_command *command,
     stop->stopped = stopped;
     s->request = NULL; /* no quota may keep a client from stopping something */
     ask_nodes_for_strays(s, &stop->command);
+    survey_unref(s);
+}
+
+/* ---- a dry run ---- */
+
+/* It is in the call's arena. */
+struct stray_forecast {
+    struct effects *effects;
+    void (*done)(void *context, uint32_t code);
+    void *context;
+};
+
+static void on_strays_foreseen_by_nodes(struct survey *s)
+{
+    const struct stray_forecast *f = s->context;
+    const char *node, *id;
+    json_t *of_node;
+    const json_t *stray;
+    json_object_foreach (survey_error(s) ? NULL : s->strays, node, of_node) {
+        json_object_foreach (of_node, id, stray) {
+            const struct resource *r =
+                find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
+            if (r && !json_object_get(stray, "needed_by"))
+                survey_note_result(
+                    s, effects_add(f->effects, (struct effect){.action = ACTION_STOP,
+                                                               .resource = r->o.name,
+                                                               .group = r->group->o.name,
+                                                               .from = node,
+                                                               .unit = name_first_unit(stray)}));
+        }
+    }
+    f->done(f->context, survey_error(s));
+}
+
+void stray_units_foresee(struct request *r, const struct model_command *command,
+                         struct effects *all, void (*done)(void *context, uint32_t code),
+                         void *context)
+{
+    if (!may_stop_strays(r, command)) {
+        done(context, ERR_SUCCESS);
+        return;
+    }
+    struct stray_forecast *f = request_alloc(r, sizeof(*f));
+    struct survey *s =
+        f ? survey_begin(r, SURVEY_TIMEOUT_USEC, on_strays_foreseen_by_nodes, f) : NULL;
+    if (!s) {
+        done(context, ERR_NOT_ENOUGH_MEMORY);
+        return;
+    }
+    *f = (struct stray_forecast){.effects = all, .done = done, .context = context};
+    s->request = NULL; /* as for the request */
+    ask_nodes_for_strays(s, command);
     survey_unref(s);
 }

@@ -2,6 +2,7 @@
 #ifndef SERVICE_OPS_STRAY_UNITS_H
 #define SERVICE_OPS_STRAY_UNITS_H
 
+#include "change/effects.h"
 #include "service/ops/survey.h"
 
 /* A unit is stray if it runs on a node where its resource does not, as after a client has connected
@@ -24,5 +25,9 @@ typedef void stray_units_stopped(struct request *r, struct model_command *comman
  * answers the request or calls stopped(), now or later. */
 void stray_units_stop(struct request *r, struct model_command *command,
                       stray_units_stopped *stopped);
+/* Adds those stops to the list of a dry run. Calls done() once, now or later, with a Win32 code. */
+void stray_units_foresee(struct request *r, const struct model_command *command,
+                         struct effects *all, void (*done)(void *context, uint32_t code),
+                         void *context);
 
 #endif

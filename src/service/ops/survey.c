@@ -26,7 +26,7 @@ void survey_warn(struct survey *s, struct service_condition c)
 
 const struct model *survey_model(const struct survey *s)
 {
-    return pipeline_model(s->service->pipeline);
+    return s->model ? s->model : pipeline_model(s->service->pipeline);
 }
 
 /* Remote and guest nodes have no number. They never run a service, so a warning about them could
@@ -54,6 +54,7 @@ static void survey_report(struct survey *s)
     s->timeout = sd_event_source_disable_unref(s->timeout);
     s->report(s);
     s->request = NULL;
+    s->model = NULL;
     s->is_reported = true;
 }
 

@@ -27,11 +27,12 @@ void survey_cache_refresh(struct request *r, json_t *forecast, survey_done *done
 
 #define SURVEY_TIMEOUT_USEC 3000000
 
-/* It outlives the request if a node answers late, and has no pointers into the model, which changes
- * meanwhile. */
+/* It outlives the request if a node answers late, and has no pointers into the cluster's model,
+ * which changes meanwhile. */
 struct survey {
     struct service *service;
-    struct request *request; /* NULL after report(), and in a survey for the cache */
+    struct request *request;   /* NULL after report(), and in a survey for the cache */
+    const struct model *model; /* stands in for the cluster's model; usually NULL */
     void (*report)(struct survey *s);
     void *context; /* belongs to report() */
     survey_done *done;

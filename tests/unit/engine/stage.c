@@ -408,16 +408,15 @@ static void create_disk(const char *group, const char *name, const char *directo
     set_property(name, "Directory", directory);
 }
 
-static void on_previewed(struct engine_preview *, uint32_t code, const char *text)
+static void on_previewed(struct engine_preview *p, uint32_t code, const char *)
 {
-    json_auto_t *preview = NULL;
-    const json_t *a;
-    size_t i;
-    assert_true(code == 0 && json_text_parse(text, strlen(text), NULL, &preview) == 0);
-    json_array_foreach (json_object_get(preview, "actions"), i, a)
-        report("would %s %s%s", json_string_value(json_object_get(a, "action")),
-               json_string_value(json_object_get(a, "resource")),
-               json_is_true(json_object_get(a, "unasked")) ? ", unasked" : "");
+    static const char *const words[] = {
+        [ACTION_START] = "start", [ACTION_STOP] = "stop", [ACTION_RESTART] = "restart"};
+    assert_true(code == 0);
+    for (size_t i = 0; i < p->effects.count; i++) {
+        const struct effect *e = &p->effects.items[i];
+        report("would %s %s%s", words[e->action], e->resource, e->is_unasked ? ", unasked" : "");
+    }
 }
 
 static void preview(struct model_command in)
@@ -426,8 +425,9 @@ static void preview(struct model_command in)
                              in.kind == COMMAND_MOVE_GROUP
                          ? OBJECT_GROUP
                          : OBJECT_RESOURCE;
-    const uint32_t code = the.engine->methods->preview(
-        the.engine, &in, 1, &(struct engine_preview){.done = on_previewed});
+    struct engine_preview p = {.done = on_previewed};
+    const uint32_t code = the.engine->methods->preview(the.engine, &in, 1, &p);
+    effects_fini(&p.effects);
     if (code != ENGINE_ANSWERS_LATER)
         report("!%s", code_name(code));
 }

@@ -115,9 +115,13 @@ static void on_answer(void *, uint64_t request, uint32_t code, const char *reaso
            reason ? reason : "");
 }
 
-static void on_previewed(struct engine_preview *, uint32_t code, const char *text)
+static void on_previewed(struct engine_preview *p, uint32_t code, const char *reason)
 {
-    report("preview: code %u%s%s", code, text && *text ? ", " : "", text ? text : "");
+    if (code)
+        report("preview: code %u%s%s", code, reason && *reason ? ", " : "", reason ? reason : "");
+    else
+        report("preview: code 0, effects: %zu", p->effects.count);
+    effects_fini(&p->effects);
 }
 
 /* ---- the state of the cluster ---- */
