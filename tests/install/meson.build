@@ -14,6 +14,8 @@ test('install-pip', files('test_pip.py'), args: meson.project_build_root(), env:
 test('demo', files('test_demo.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, watch_example], suite: 'plain', timeout: 120, priority: 1)
 
+test('links', files('test_links.py'), args: meson.project_build_root(), suite: 'plain')
+
 test('readme', files('test_readme.py'),
   args: meson.project_build_root(), env: {'CC': ' '.join(example_cc)},
   depends: [clusport, clusportd, clusapi_lib, shipped_agents], suite: 'plain', timeout: 120)
