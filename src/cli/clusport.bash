@@ -105,7 +105,7 @@ _clusport() {
     --filter) choices=$(clusport watch --kinds 2>/dev/null) ;;
     --for) choices=$'state=online\nstate=offline\nstate=failed\nexists\ndeleted\nservice' ;;
     --host) declare -F _known_hosts_real >/dev/null && _known_hosts_real -- "$cur"; return ;;
-    --timeout | --since | --until | --count | --reason) return ;;
+    --timeout | --every | --limit | --since | --until | --count | --reason) return ;;
     --type) if [ "$command" = registry ]; then choices=$'sz\nexpand-sz\ndword\nqword'; else choices=$(_clusport_types); fi ;;
     *)
         case $command in

@@ -72,12 +72,10 @@ class Balancers(Nodes):
 
     def start_balancers(self, node):
         self.balancers = Balancer(self, "python"), Balancer(self, "hook")
-        environment = {**self.environment(node), "PATH": f"{os.path.dirname(CLUSPORT)}:{os.environ['PATH']}"}
         hook = shlex.join([f"{SOURCE}/examples/balancer.sh", *self.balancers[1].arguments])
         self.programs = [
             self.spawn([node], sys.executable, f"{SOURCE}/examples/balancer.py", *self.balancers[0].arguments),
-            self.spawn([node], CLUSPORT, "watch", "--initial", "--batch", "--filter", "resource.*", "--object", "resource/web-*",
-                       "--limit", "10s", "--exec", hook, env=environment)]
+            self.spawn([node], CLUSPORT, "reconcile", "--object", "resource/web-*", "--limit", "10s", "--exec", hook)]
 
     def expect(self, *numbers):
         for balancer in self.balancers:

@@ -10,25 +10,21 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/pidfd.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/macro.h"
-#include "base/signals.h"
 #include "cli/requests/deadline.h"
 #include "cli/session/outages.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
+#include "cli/watch/process.h"
 #include "cli/watch/program.h"
 #include "cli/watch/stop.h"
 
-#define GRACE_MS 5000    /* time between SIGTERM and SIGKILL */
-#define GROUP_POLL_MS 20 /* no descriptor tells the end of a process group */
 #define STOP_POLL_MS 200u
 #define TRIES 3 /* attempts per event with --pipe */
 /* Linux starts no program with a longer variable. Its name counts too. */
@@ -121,64 +117,15 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
         alert_set_variables(&h->alert, event);
 }
 
-/* ---- processes ---- */
-
-/* Starts the command in its own process group, so that it can finish the event after Ctrl-C. */
+/* The child sets the variables, because the environment must not change under other threads. */
 static pid_t hook_spawn(const struct hook *h, int input, int output, const json_t *event)
 {
-    fflush(NULL);
-    pid_t pid = fork();
-    if (pid != 0) {
-        if (pid > 0)
-            setpgid(pid, pid);
+    const pid_t pid = process_fork(input, output);
+    if (pid != 0)
         return pid;
-    }
-    signals_reset_inherited(NULL);
-    signal(SIGPIPE, SIG_DFL);
-    /* The terminal's keys do not reach this group, and a shell cannot trap a signal that it finds
-     * ignored. */
-    signal(SIGINT, SIG_DFL);
-    signal(SIGQUIT, SIG_DFL);
-    setpgid(0, 0); /* the parent's call may come too late, after the exec */
-    dup2(input, STDIN_FILENO);
-    if (output >= 0)
-        dup2(output, STDOUT_FILENO);
     if (!h->is_pipe)
         set_hook_environment(h, event);
-    execl("/bin/sh", "sh", "-c", join_two(h->is_pipe ? "" : PASS_ON_RETRY, "", h->command),
-          (char *)NULL);
-    fprintf(stderr, "clusport: /bin/sh: %s\n", strerror(errno));
-    _exit(127);
-}
-
-/* Returns whether the process ends within `ms`. */
-static bool await_process_end(pid_t pid, int ms, int *ret_status)
-{
-    struct pollfd end = {.fd = pidfd_open(pid, 0), .events = POLLIN};
-    const int n = poll(&end, 1, ms); /* no signal handler of `watch` returns */
-    if (end.fd >= 0)
-        close(end.fd);
-    return n != 0 && waitpid(pid, ret_status, 0) == pid;
-}
-
-static bool has_process_group_ended(pid_t group)
-{
-    while (waitpid(-group, NULL, WNOHANG) > 0) /* process 1 has adopted them */
-        ;
-    return kill(-group, 0) < 0;
-}
-
-static void hook_terminate(pid_t pid, int *ret_status)
-{
-    const struct deadline grace = deadline_after(GRACE_MS);
-    kill(-pid, SIGTERM);
-    const bool has_ended = await_process_end(pid, GRACE_MS, ret_status);
-    for (; has_ended && deadline_left(&grace) > 0; Sleep(GROUP_POLL_MS))
-        if (has_process_group_ended(pid))
-            return;
-    kill(-pid, SIGKILL);
-    if (!has_ended)
-        waitpid(pid, ret_status, 0);
+    process_exec_shell(join_two(h->is_pipe ? "" : PASS_ON_RETRY, "", h->command));
 }
 
 /* ---- the events of one run ---- */
@@ -195,37 +142,15 @@ static void show_event_to_alert(struct alert *a, json_t *last, const char *lines
 
 /* ---- a process for each event or batch ---- */
 
-/* Returns a file in memory with the lines. Unlike a pipe, it does not block the writer if the hook
- * does not read it. */
-static int memory_file_with(const char *lines)
-{
-    int fd = memfd_create("event", MFD_CLOEXEC);
-    size_t size = strlen(lines);
-    if (fd < 0 || write(fd, lines, size) != (ssize_t)size ||
-        (size > 0 && write(fd, "\n", 1) != 1) || lseek(fd, 0, SEEK_SET) < 0)
-        or_exit(NULL);
-    return fd;
-}
-
-/* sh has printed a reason, but for a script with CRLF that is only "not found". */
-static int report_unusable_hook(struct cli *cli, const struct hook *h)
-{
-    char *format = describe_script_format(h->command);
-    const int exit_code = cli_fail(cli, 0, "'%s' cannot be run%s%s", h->command, format ? ": " : "",
-                                   format ? format : "");
-    free(format);
-    return exit_code;
-}
-
 /* Returns whether the hook ends within its limit. If its last attempt has hung, a stop of the watch
  * does not wait for this one. */
 static bool await_hook_end(const struct hook *h, pid_t pid, bool has_hung, int *ret_status)
 {
     const struct deadline limit = deadline_after(h->limit_ms);
     if (!has_hung)
-        return await_process_end(pid, (int)h->limit_ms, ret_status);
+        return process_await_end(pid, (int)h->limit_ms, ret_status);
     while (deadline_left(&limit) > 0 && !stop_is_pending())
-        if (await_process_end(pid, (int)MIN(deadline_left(&limit), STOP_POLL_MS), ret_status))
+        if (process_await_end(pid, (int)MIN(deadline_left(&limit), STOP_POLL_MS), ret_status))
             return true;
     return false;
 }
@@ -234,7 +159,7 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const struct hook_batc
                          struct hook_attempts *attempts)
 {
     const char *lines = hook_batch_lines(b);
-    const int input = memory_file_with(lines);
+    const int input = process_input_file(lines, strlen(lines));
     struct hook_ending ending = {};
     json_auto_t *event = hook_batch_last_event(b);
     if (attempts->count == 0 || attempts->revision == 0)
@@ -251,10 +176,10 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const struct hook_batc
         free(limit);
     }
     if (ending.is_late)
-        hook_terminate(pid, &ending.status);
+        process_terminate(pid, &ending.status);
     const int code = WIFEXITED(ending.status) ? WEXITSTATUS(ending.status) : -1;
     if ((code == 126 || code == 127) && command_lacks_program(h->command))
-        return report_unusable_hook(cli, h);
+        return process_report_unusable(cli, h->command);
     retry_judge_attempt(cli, &h->retry, h->command, b, ending, attempts);
     return EXIT_DONE;
 }
@@ -268,8 +193,8 @@ void hook_end(struct hook *h)
     if (h->pid <= 0)
         return;
     close(h->input); /* the hook reads end of file */
-    if (!await_process_end(h->pid, GRACE_MS, &status))
-        hook_terminate(h->pid, &status);
+    if (!process_await_end(h->pid, PROCESS_GRACE_MS, &status))
+        process_terminate(h->pid, &status);
     close(h->output);
     h->pid = 0;
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""A hook that has kept failing for a minute is a warning in `status`. The test spends that minute waiting."""
+"""A hook or reconciler that has kept failing for a minute is a warning in `status`. The test spends that minute waiting."""
 
 import os
 import re
@@ -24,6 +24,7 @@ class Warnings(Watches):
         start(*self.since, *self.places[1], hook="exit 1")
         start("--initial", "--once-per-cluster", "snapshot", hook='[ "$CLUSPORT_NAME" != b ]')
         unnamed = start(*self.since, hook="exit 75")
+        self.spawn("reconcile", "--group", "a", "--exec", f"[ ! -e {self.down} ]")
         logging = [unnamed, recovers]
         if os.getuid() == 0:  # the capability only lets the user run a build in a private home
             logging.append(self.spawn_program("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--inh-caps=+dac_override",
@@ -33,7 +34,7 @@ class Warnings(Watches):
             self.assertIn("retrying", watch.stderr.readline())
         for watch in logging[1:]:
             self.assertIn("has kept failing for a minute", next(line for line in watch.stderr if "still ends" not in line))
-        names = {os.path.realpath(self.position), "exits", "jobs", "snapshot"}
+        names = {os.path.realpath(self.position), "exits", "jobs", "snapshot", "reconcile --group a"}
         until(lambda: self.failing() == names)
         self.service.restart()
         until(lambda: self.failing() == names)

@@ -7,6 +7,7 @@ foreach name, t : {
                     'wrap': ['getaddrinfo', 'rpc_client_call', 'slow_job_run']},
   'lib-notify_name': {'product': windows_basics + ['lib/notify/name']},
   'lib-port_descriptor': {'product': ['lib/notify/event', 'windows/handles'], 'needs': feed_dep},
+  'lib-schedule': {'product': ['lib/notify/schedule']},
   'lib-session_steps': {'product': windows_basics + ['lib/session/addresses', 'lib/session/session', 'lib/session/call',
                           'lib/session/connect', 'lib/session/copy', 'lib/session/journal', 'lib/session/majority',
                           'lib/session/report', 'lib/session/watch'],
