@@ -556,8 +556,9 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds,
         if (result == PORT_UNAVAILABLE)
             until_ns = MIN(until_ns, clock_now_ns(CLOCK_MONOTONIC) + RETRY_NS);
         const struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};
-        /* The port needs nothing from the feed until it has read the journal. */
-        struct feed *feed = result == PORT_UNAVAILABLE ? NULL : p->reader.feed;
+        /* The port needs nothing from the feed until it has read the journal, or while it holds an
+         * event for the leader's answer. */
+        struct feed *feed = result == PORT_UNAVAILABLE || holds_event ? NULL : p->reader.feed;
         if (p->port)
             port_table_update(p->slot, p->port, p->inside);
         int r =
