@@ -110,7 +110,7 @@ _clusport() {
     *)
         case $command in
         '') choices=$(_clusport_commands) ;;
-        apply) [[ $cur == -* ]] || { _filedir; return; } ;;
+        apply | preview) [[ $cur == -* ]] || { _filedir; return; } ;;
         backup) [[ $cur == -* ]] || { _filedir -d; return; } ;;
         export | check) choices=$(_clusport_names group) ;;
         history | why) [ -n "$verb" ] || choices=$(_clusport_names group; _clusport_names resource; _clusport_names node) ;;

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/text.h"
+#include "service/guard/address_guard.h"
 #include "service/guard/disk_guard.h"
 #include "service/guard/disk_paths.h"
 #include "service/guard/replica_guard.h"
@@ -12,6 +13,7 @@
 
 /* The first refusal counts. Those that need no scheduler come first. */
 static guard_function *const guards[] = {
+    address_guard_judge,
     disk_paths_judge,
     disk_guard_judge,
     replica_guard_judge,

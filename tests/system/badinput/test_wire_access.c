@@ -26,6 +26,7 @@ static const char commands[] =
     "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
     "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure ReportListener "
     "SetProperties "
+    "PreviewConfiguration "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
 static bool is_command(const struct rpc_op *op)
