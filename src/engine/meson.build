@@ -1,5 +1,5 @@
 engine_lib = static_library('engine',
-  'fixed_parameter.c', 'node_recorder.c', 'preview_warning.c', 'property_guard.c', 'recorder.c',
+  'fixed_parameter.c', 'node_recorder.c', 'property_guard.c', 'recorder.c',
   'replayed.c', 'timeout_change.c', 'transaction.c', 'types.c', 'unused_state.c', 'validator.c',
   'watching.c',
   'embedded/actions.c', 'embedded/answers.c', 'embedded/causes.c', 'embedded/commands.c',

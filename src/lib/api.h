@@ -97,4 +97,7 @@ DWORD registry_answer_next(const void *handle, enum lib_handle_kind kind,
                            CLUSTER_READ_BATCH_COMMAND *ret);
 DWORD registry_answer_close(const void *handle, enum lib_handle_kind kind);
 
+/* Returns when a move must be answered with ERROR_IO_PENDING, before its call times out. */
+unsigned api_longest_move_wait_ms(const struct session *s);
+
 #endif

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "clusport.h"
 #include "lib/api.h"
+#include "rpc/asked_change.h"
 #include "rpc/listener_report.h"
 
 /* The functions of clusport.h that say what would happen and what has happened, and the
@@ -102,35 +103,108 @@ static uint32_t list_other_ids(const struct api_object *o, const CLUSPORT_CHANGE
     return ERR_SUCCESS;
 }
 
-DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChange,
-                                   LPSTR *ppszPreview)
+/* ---- requests with flags ---- */
+
+static_assert(CLUSPORT_DRY_RUN == ASKED_DRY_RUN && CLUSPORT_SAFE == ASKED_SAFE &&
+              CLUSPORT_ACCEPT_DATA_LOSS == ASKED_ACCEPT_DATA_LOSS &&
+              CLUSPORT_NO_OTHER_GROUPS == ASKED_NO_OTHER_GROUPS &&
+              CLUSPORT_BRIEF_WAIT == ASKED_BRIEF_WAIT && (int)ClusportChangeDrain == OF_DRAIN);
+
+/* Asks for a dry run by the operations of ClusportPreview*(), which cannot change anything. */
+static uint32_t ask_for_preview(struct api_object *o, const struct private_Request *asked,
+                                struct rpc_arena *arena, struct rpc_bytes *ret)
 {
-    API_CALL;
-    _cleanup_(object_unrefp) struct api_object *o = object_acquire(hObject, LIB_HANDLE_ANY);
+    uint32_t error;
+    if (asked->kind == OF_PARAMETERS) {
+        struct private_PreviewReconfigure a = {.parts = asked->private_};
+        error = object_ask(o, &private_op_PreviewReconfigure, &a, arena);
+        *ret = a.preview;
+    } else if (asked->kind >= OF_ONLINE) {
+        struct private_PreviewRequest a = {
+            .request = asked->kind - OF_ONLINE + 1,
+            .object_type = asked->object_type,
+            .object_id = asked->object_id,
+            .node_id = asked->other_ids.count > 0 ? asked->other_ids.items[0] : ""};
+        error = object_ask(o, &private_op_PreviewRequest, &a, arena);
+        *ret = a.preview;
+    } else {
+        struct private_PreviewChange a = {.kind = asked->kind,
+                                          .object_type = asked->object_type,
+                                          .object_id = asked->object_id,
+                                          .other_ids = asked->other_ids,
+                                          .expression = asked->expression,
+                                          .common = asked->common,
+                                          .private_ = asked->private_};
+        error = object_ask(o, &private_op_PreviewChange, &a, arena);
+        *ret = a.preview;
+    }
+    return error;
+}
+
+/* `is_preview` says that the caller is one of ClusportPreview*(). `ret` may be NULL otherwise. */
+static uint32_t send_asked_change(struct api_object *o, struct private_Request *a, bool is_preview,
+                                  struct rpc_arena *arena, LPSTR *ret)
+{
+    a->object_type = o->type;
+    a->object_id = o->type == OBJECT_CLUSTER ? "" : o->id;
+    a->max_wait = api_longest_move_wait_ms(o->session);
+    uint32_t error = is_preview ? ask_for_preview(o, a, arena, &a->effects)
+                                : object_ask(o, &private_op_Request, a, arena);
+    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE &&
+        (a->flags & ~CLUSPORT_BRIEF_WAIT) == CLUSPORT_DRY_RUN) {
+        error = ask_for_preview(o, a, arena, &a->effects);
+    } else if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) {
+        reason_set("the service is of an older release; finish the upgrade first");
+        return ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
+    }
+    if (!ret || a->effects.size == 0 || (is_preview && error != 0))
+        return error;
+    /* ERROR_NOT_ENOUGH_MEMORY would say that a request has changed nothing. */
+    const uint32_t lack = return_json(a->effects.data, a->effects.size, ret);
+    return error == 0 && (a->flags & CLUSPORT_DRY_RUN) ? lack : error;
+}
+
+static uint32_t ask_for_change(HANDLE handle, const CLUSPORT_CHANGE *change, DWORD flags,
+                               bool is_preview, LPSTR *ret)
+{
+    _cleanup_(object_unrefp) struct api_object *o = object_acquire(handle, LIB_HANDLE_ANY);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_(buffer_fini) struct buffer common = {0};
     _cleanup_(buffer_fini) struct buffer private_ = {0};
     if (!o || (!takes_requests(o) && o->type != OBJECT_CLUSTER))
         return ERR_INVALID_HANDLE;
-    if (!ppszPreview || !pChange || pChange->cbSize < sizeof(*pChange))
+    if ((is_preview && !ret) || !change || change->cbSize < sizeof(*change) ||
+        change->dwKind > (is_preview ? OF_EVICT : OF_DRAIN))
         return ERR_INVALID_PARAMETER;
-    struct private_PreviewChange a = {.kind = pChange->dwKind,
-                                      .object_type = o->type,
-                                      .object_id = o->type == OBJECT_CLUSTER ? "" : o->id,
-                                      .expression = ""};
-    uint32_t error = list_other_ids(o, pChange, &arena, &a.other_ids);
-    if (error == 0 && pChange->pszExpression)
-        error = api_text(pChange->pszExpression, &a.expression, &arena);
+    struct private_Request a = {.flags = flags, .kind = change->dwKind, .expression = ""};
+    uint32_t error = list_other_ids(o, change, &arena, &a.other_ids);
+    if (error == 0 && change->pszExpression)
+        error = api_text(change->pszExpression, &a.expression, &arena);
     if (error == 0)
-        error = api_property_list(pChange->lpCommon, pChange->cbCommon, &common);
+        error = api_property_list(change->lpCommon, change->cbCommon, &common);
     if (error == 0)
-        error = api_property_list(pChange->lpPrivate, pChange->cbPrivate, &private_);
+        error = api_property_list(change->lpPrivate, change->cbPrivate, &private_);
     if (error != 0)
         return error;
     a.common = (struct rpc_bytes){.data = common.data, .size = (uint32_t)common.size};
     a.private_ = (struct rpc_bytes){.data = private_.data, .size = (uint32_t)private_.size};
-    error = object_ask(o, &private_op_PreviewChange, &a, &arena);
-    return error != 0 ? error : return_json(a.preview.data, a.preview.size, ppszPreview);
+    return send_asked_change(o, &a, is_preview, &arena, ret);
+}
+
+DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChange,
+                                   LPSTR *ppszPreview)
+{
+    API_CALL;
+    return ask_for_change(hObject, pChange, CLUSPORT_DRY_RUN, true, ppszPreview);
+}
+
+DWORD WINAPI ClusportRequest(HANDLE hObject, const CLUSPORT_CHANGE *pChange, DWORD dwFlags,
+                             LPSTR *ppszEffects)
+{
+    API_CALL;
+    if (ppszEffects)
+        *ppszEffects = NULL;
+    return ask_for_change(hObject, pChange, dwFlags, false, ppszEffects);
 }
 
 /* ---- the private properties of several resources ---- */
@@ -160,43 +234,50 @@ static uint32_t encode_asked_parameters(const CLUSPORT_PARAMETERS *all, DWORD co
     return buffer_failed(out) ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
-/* Makes the request, or previews it if `ret_preview` is not NULL. */
-static uint32_t ask_to_reconfigure(struct api_object *cluster, const CLUSPORT_PARAMETERS *all,
-                                   DWORD count, LPSTR *ret_preview)
+static uint32_t ask_to_reconfigure(HCLUSTER handle, const CLUSPORT_PARAMETERS *all, DWORD count,
+                                   DWORD flags, bool is_preview, LPSTR *ret)
 {
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(handle, LIB_HANDLE_CLUSTER);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {};
-    _cleanup_(buffer_fini) struct buffer parts = {};
-    uint32_t error = encode_asked_parameters(all, count, &parts);
+    _cleanup_(buffer_fini) struct buffer encoded = {};
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    const uint32_t error =
+        is_preview && !ret ? ERR_INVALID_PARAMETER : encode_asked_parameters(all, count, &encoded);
     if (error != 0)
         return error;
-    struct private_Reconfigure a = {.parts = {.data = parts.data, .size = (uint32_t)parts.size}};
-    struct private_PreviewReconfigure p = {.parts = a.parts};
-    error = ret_preview ? object_ask(cluster, &private_op_PreviewReconfigure, &p, &arena)
-                        : object_ask(cluster, &private_op_Reconfigure, &a, &arena);
-    return error != 0 || !ret_preview ? error
-                                      : return_json(p.preview.data, p.preview.size, ret_preview);
+    const struct rpc_bytes parts = {.data = encoded.data, .size = (uint32_t)encoded.size};
+    if (!flags)
+        return object_ask(cluster, &private_op_Reconfigure,
+                          &(struct private_Reconfigure){.parts = parts}, &arena);
+    struct private_Request a = {
+        .flags = flags, .kind = OF_PARAMETERS, .expression = "", .private_ = parts};
+    return send_asked_change(cluster, &a, is_preview, &arena, ret);
 }
 
 DWORD WINAPI ClusportReconfigure(HCLUSTER hCluster, const CLUSPORT_PARAMETERS *pParameters,
                                  DWORD cParameters)
 {
     API_CALL;
-    _cleanup_(object_unrefp) struct api_object *cluster =
-        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
-    return cluster ? ask_to_reconfigure(cluster, pParameters, cParameters, NULL)
-                   : ERR_INVALID_HANDLE;
+    return ask_to_reconfigure(hCluster, pParameters, cParameters, 0, false, NULL);
+}
+
+DWORD WINAPI ClusportReconfigureEx(HCLUSTER hCluster, const CLUSPORT_PARAMETERS *pParameters,
+                                   DWORD cParameters, DWORD dwFlags, LPSTR *ppszEffects)
+{
+    API_CALL;
+    if (ppszEffects)
+        *ppszEffects = NULL;
+    return ask_to_reconfigure(hCluster, pParameters, cParameters, dwFlags, false, ppszEffects);
 }
 
 DWORD WINAPI ClusportPreviewReconfigure(HCLUSTER hCluster, const CLUSPORT_PARAMETERS *pParameters,
                                         DWORD cParameters, LPSTR *ppszPreview)
 {
     API_CALL;
-    _cleanup_(object_unrefp) struct api_object *cluster =
-        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
-    if (!cluster)
-        return ERR_INVALID_HANDLE;
-    return ppszPreview ? ask_to_reconfigure(cluster, pParameters, cParameters, ppszPreview)
-                       : ERR_INVALID_PARAMETER;
+    return ask_to_reconfigure(hCluster, pParameters, cParameters, CLUSPORT_DRY_RUN, true,
+                              ppszPreview);
 }
 
 /* ---- what happened ---- */

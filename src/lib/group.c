@@ -52,13 +52,17 @@ CLUSTER_GROUP_STATE WINAPI GetClusterGroupState(HGROUP hGroup, LPWSTR lpszNodeNa
 
 #define ANSWER_MARGIN_MS 1000u /* time for the way to the service and back */
 
+unsigned api_longest_move_wait_ms(const struct session *s)
+{
+    const unsigned limit_ms = session_call_limit_ms(s);
+    return limit_ms - MIN(limit_ms / 4, ANSWER_MARGIN_MS);
+}
+
 /* Appends the property list that asks for ERROR_IO_PENDING just before the call would time out. */
 static int encode_longest_wait(const struct session *s, struct buffer *out)
 {
     _cleanup_(property_table_fini) struct property_table table = {0};
-    const unsigned limit_ms = session_call_limit_ms(s);
-    const int r = property_set_dword(&table, CMRP_MOVE_MAX_WAIT,
-                                     limit_ms - MIN(limit_ms / 4, ANSWER_MARGIN_MS));
+    const int r = property_set_dword(&table, CMRP_MOVE_MAX_WAIT, api_longest_move_wait_ms(s));
     return r < 0 ? r : property_list_encode(&table, out);
 }
 

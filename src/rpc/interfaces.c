@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/macro.h"
+#include "rpc/asked_change.h"
 #include "rpc/rpc_interface.h"
 
 #define PARAM(args, direction_, type_, field_)                                                     \
@@ -68,6 +69,8 @@ const struct rpc_op *rpc_interface_op(const struct rpc_interface *i, unsigned op
 
 bool rpc_op_is_command(const struct rpc_op *op, const void *args)
 {
+    if (op == &private_op_Request)
+        return !(((const struct private_Request *)args)->flags & ASKED_DRY_RUN);
     if (op->access != RPC_CONTROL)
         return op->access == RPC_COMMAND || op->access == RPC_OPERATE;
     for (unsigned i = 0; i < op->param_count; i++) {

@@ -113,6 +113,27 @@ static uint32_t expand_state_change(struct expanded_change *c, enum command_kind
     return others->count > 1 || is_own_target ? ERR_INVALID_PARAMETER : ERR_SUCCESS;
 }
 
+static uint32_t delete_stopped_resource(struct request *r, uint32_t result)
+{
+    const struct private_Request *a = r->args;
+    if (result)
+        return result;
+    r->finish = NULL;
+    request_end(r,
+                &(struct model_command){.kind = COMMAND_DELETE_RESOURCE, .object_id = a->object_id},
+                ERR_SUCCESS);
+    return REQUEST_PENDING;
+}
+
+/* The preview of a deletion includes the stop, which is a command of its own in a request. */
+static uint32_t expand_resource_deletion(struct expanded_change *c, enum command_kind kind)
+{
+    if ((c->flags & ASKED_DRY_RUN) || c->object->state == RESOURCE_OFFLINE)
+        return expand_plain_change(c, kind);
+    c->request->finish = delete_stopped_resource;
+    return expand_plain_change(c, COMMAND_OFFLINE_RESOURCE);
+}
+
 static uint32_t expand_group_deletion(struct expanded_change *c, enum command_kind kind)
 {
     if (container_of(c->object, const struct group, o)->is_core)
@@ -171,7 +192,7 @@ static const struct {
     {OF_MOVE, OBJECT_GROUP, COMMAND_MOVE_GROUP, expand_state_change},
     {OF_RESTART, OBJECT_RESOURCE, COMMAND_RESTART_RESOURCE, expand_plain_change},
     {OF_DELETE, OBJECT_GROUP, COMMAND_DESTROY_GROUP, expand_group_deletion},
-    {OF_DELETE, OBJECT_RESOURCE, COMMAND_DELETE_RESOURCE, expand_plain_change},
+    {OF_DELETE, OBJECT_RESOURCE, COMMAND_DELETE_RESOURCE, expand_resource_deletion},
     {OF_DRAIN, OBJECT_NODE, COMMAND_PAUSE_NODE, expand_state_change},
     {OF_PARAMETERS, OBJECT_CLUSTER, COMMAND_RECONFIGURE, expand_parameters},
 };
@@ -234,4 +255,29 @@ uint32_t change_serve(struct request *r, const struct asked_change *asked, uint3
         return code;
     request_judge(r, c.commands, c.count, flags, answer);
     return REQUEST_PENDING;
+}
+
+static uint32_t finish_asked_drain(struct request *r, uint32_t result)
+{
+    const struct private_Request *a = r->args;
+    return request_finish_drain(r, a->object_id, result);
+}
+
+PRIVATE_OPERATION(Request)
+{
+    const struct asked_change asked = {.kind = a->kind,
+                                       .object_type = (enum object_type)a->object_type,
+                                       .object_id = a->object_id,
+                                       .other_ids = a->other_ids,
+                                       .expression = a->expression,
+                                       .common = a->common,
+                                       .private_ = a->private_};
+    const uint32_t code = change_check_access(r, a->kind);
+    if (code || (a->flags & ~(uint32_t)ASKED_ALL_FLAGS))
+        return code ? code : ERR_INVALID_PARAMETER;
+    if (a->kind == OF_MOVE)
+        request_limit_wait(r, a->max_wait);
+    if (a->kind == OF_DRAIN)
+        r->finish = finish_asked_drain;
+    return change_serve(r, &asked, a->flags, &a->effects);
 }
