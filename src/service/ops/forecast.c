@@ -9,6 +9,7 @@
 #include "model/forecast.h"
 #include "service/crash_loops.h"
 #include "service/forgotten_engine.h"
+#include "service/guard/address_guard.h"
 #include "service/guard/disk_paths.h"
 #include "service/ops/survey.h"
 #include "service/request.h"
@@ -112,7 +113,8 @@ static int add_conditions_and_health(const struct request *r, const json_t *stor
     const bool may_fold = ((const struct private_GetForecastEx *)r->args)->may_fold;
     json_t *warnings = json_object_get(forecast, "warnings");
     if (conditions_append_own(warnings, r->service) < 0 ||
-        conditions_append_ignored_values(warnings, request_model(r)) < 0)
+        conditions_append_ignored_values(warnings, request_model(r)) < 0 ||
+        address_guard_add_conditions(request_model(r), warnings) < 0)
         return -1;
     if (!r->service->options->is_replayed &&
         disk_paths_add_warnings(request_model(r), pipeline_knows_states(p), warnings) < 0)
