@@ -53,14 +53,15 @@ class OldData(PacemakerTest):
         errors = self.expect(True, *(line + " --accept-data-loss" for line in lines))
         self.assertIn("warning: 'db2' may lack the latest writes: it lags", errors)
         self.expect(True, "node drain node1 --safe --accept-data-loss")
-        self.assertIn("OLD DATA", self.do("node drain node1 --dry-run"))
+        self.assertIn("OLD DATA", outcome("node", "drain", "node1", "--dry-run")[1])
 
     def test_replica_that_could_follow_holds_up_a_demotion(self) -> None:
         self.actions = [DEMOTION]
         self.expect(False, *RELOCATIONS, refusal="'db2' could be promoted with old data (it lags)")
         errors = self.expect(True, "node drain node1 --safe --accept-data-loss")
         self.assertIn("warning: 'db2' may lack the latest writes: it lags", errors)
-        self.assertRegex(self.do("node drain node1 --dry-run"), "demote .* OLD DATA")
+        self.assertRegex(outcome("node", "drain", "node1", "--dry-run")[1],
+                         "demote .* OLD DATA")
         self.assertIn("while 'db2' has old data",
                       self.refused(1, "node", "drain", "node1", "--dry-run", "--safe"))
 
