@@ -10,10 +10,10 @@ from commands import CliTest, run
 from files import write_script
 from harness import BUILD, main
 
-AGENT = """case $1 in
-meta-data) echo '<resource-agent name="stand-in"><version>1.1</version><parameters>'
-    for name in ip nic cidr_netmask network_namespace; do echo "<parameter name='$name'><content type='string'/></parameter>"; done
-    echo '</parameters><actions/></resource-agent>' ;;
+PARAMETERS = "".join(f'<parameter name="{name}"><content type="string"/></parameter>'
+                     for name in ("ip", "nic", "cidr_netmask", "network_namespace"))
+AGENT = f"""case $1 in
+meta-data) echo '<resource-agent name="stand-in"><version>1.1</version><parameters>{PARAMETERS}</parameters><actions/></resource-agent>' ;;
 start) touch "$state" ;;
 stop) rm -f "$state" ;;
 monitor) [ -e "$state" ] || exit 7 ;;
