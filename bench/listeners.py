@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""What an event costs with many named listeners, on one machine: listeners.py BUILD.
+
+Each listener is a `clusport watch --once-per-cluster` with a name of its own. The CPU time is theirs and the service's."""
+
+import glob
+import os
+import re
+import resource
+import select
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from statistics import median
+
+from cost import read_cpu_us
+
+BUILD = os.path.realpath(sys.argv[1])
+CLUSPORT = f"{BUILD}/src/cli/clusport"
+FEW, MANY, MAX_RATIO = 30, 300, 13
+NAMES = 999
+EVENTS = 15
+LIMIT_S = 120
+
+Process = subprocess.Popen[bytes]
+
+
+def ask(*arguments: str) -> str:
+    return subprocess.check_output([CLUSPORT, *arguments], text=True)
+
+
+@contextmanager
+def running(*command: str) -> Iterator[Process]:
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, bufsize=0) as process:
+        try:
+            yield process
+        finally:
+            process.terminate()
+
+
+def sum_field(pattern: str, field: str) -> int:
+    return sum(int(re.findall(rf"^{field}:\s*(\d+)", Path(path).read_text(), re.M)[0]) for path in glob.glob(pattern))
+
+
+def await_idle_readers(count: int) -> None:
+    """Waits until so many listeners have their turns, and have stored their positions."""
+    deadline = time.monotonic() + LIMIT_S
+    while True:
+        readers = re.findall(r'"state":\s*"held".*?"wait_ms":\s*(\d+)', ask("reader", "list", "--format", "json"), re.S)
+        if readers.count("0") == count:
+            return
+        if time.monotonic() > deadline:
+            raise SystemExit(f"only {readers.count('0')} of {count} listeners are at rest")
+        time.sleep(0.02)
+
+
+def deliver_event(listeners: list[Process]) -> None:
+    ask("registry", "set", "", "number", str(time.monotonic_ns()))
+    for each in listeners:
+        assert each.stdout
+        if not select.select([each.stdout], [], [], LIMIT_S)[0] or not each.stdout.read(4096):
+            raise SystemExit("a listener has not got its event")
+    await_idle_readers(len(listeners))
+
+
+@contextmanager
+def listening(count: int) -> Iterator[list[Process]]:
+    with ExitStack() as stack:
+        yield [stack.enter_context(running(CLUSPORT, "watch", "--filter", "registry.value", "--once-per-cluster", f"listener{i}"))
+               for i in range(count)]
+
+
+def measure_event_ms(service: Process, count: int) -> float:
+    with listening(count) as listeners:
+        await_idle_readers(count)
+        times = []
+        for _ in range(EVENTS):
+            before = sum(read_cpu_us(each.pid, False) for each in [service, *listeners])
+            deliver_event(listeners)
+            times.append(sum(read_cpu_us(each.pid, False) for each in [service, *listeners]) - before)
+        return median(times) / 1000
+
+
+def measure_one_listener(service: Process) -> tuple[float, float]:
+    """Returns the KiB that the service writes for an event, and the wake-ups of an idle program beyond its own looks."""
+    with running(CLUSPORT, "watch", "--filter", "node.state") as idle, listening(1) as listeners:
+        await_idle_readers(1)
+        deliver_event(listeners)
+
+        def read_counts() -> tuple[int, int, float]:
+            return (sum_field(f"/proc/{service.pid}/io", "wchar"),
+                    sum_field(f"/proc/{idle.pid}/task/*/status", "voluntary_ctxt_switches"), time.monotonic())
+        before = read_counts()
+        for _ in range(EVENTS):
+            deliver_event(listeners)
+        written, wakes, seconds = (now - then for now, then in zip(read_counts(), before))
+    return written / 1024 / EVENTS, max(wakes - 2 * int(seconds + 1), 0) / EVENTS
+
+
+def main() -> None:
+    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    with tempfile.TemporaryDirectory(prefix="clusport-bench-") as folder:
+        os.environ["CLUSPORT_SOCKET"] = f"{folder}/socket"
+        with running(f"{BUILD}/src/service/clusportd", "--state", f"{folder}/state", "--socket", f"{folder}/socket",
+                     "--types", "", "--networks", "") as service:
+            ask("wait", "--for", "service", "--timeout", "60s")
+            alone_kib, wakes = measure_one_listener(service)
+            print(f"listeners: an idle program beside a busy one: {wakes:.1f} wake-ups for each event", flush=True)
+            few, many = measure_event_ms(service, FEW), measure_event_ms(service, MANY)
+            print(f"listeners: one event for {FEW}: {few:.1f} ms; for {MANY}: {many:.1f} ms; ratio {many / few:.1f}; "
+                  f"target {MAX_RATIO}: {'reached' if many / few <= MAX_RATIO else 'missed'}", flush=True)
+            for i in range(MANY, NAMES):
+                subprocess.run([CLUSPORT, "watch", "--filter", "node.state", "--once-per-cluster", f"listener{i}", "--initial",
+                                "--count", "1"], check=True, stdout=subprocess.DEVNULL)
+            print(f"listeners: an event writes {alone_kib:.0f} KiB with one name, and {measure_one_listener(service)[0]:.0f} KiB "
+                  f"with {NAMES}")
+
+
+if __name__ == "__main__":
+    main()
