@@ -1,7 +1,7 @@
 base_lib = static_library('base',
   'base64.c', 'buffer.c', 'child.c', 'device_name.c', 'disk.c', 'duration.c', 'edit_distance.c', 'error.c',
   'exit_note.c', 'expression_text.c', 'failure.c', 'fd_limit.c', 'file_text.c', 'flag_name.c', 'guid.c', 'handle.c', 'incident_cause.c',
-  'json_write.c', 'log.c', 'map.c', 'own_fd.c', 'proc.c', 'process_end.c',
+  'json_write.c', 'log.c', 'map.c', 'own_fd.c', 'part_warnings.c', 'proc.c', 'process_end.c',
   'program_output.c', 'quota.c', 'quote.c', 'safe_path.c', 'secret_name.c',
   'rfc3339.c', 'secret_value.c', 'shell_words.c', 'signals.c',
   'silence.c', 'text.c', 'time_property.c',

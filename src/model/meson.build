@@ -1,5 +1,5 @@
 model_lib = static_library('model', effects_source, json_text_source, type_secrets_source,
-  'activation.c', 'changes.c', 'cluster.c', 'colocation.c', 'command.c', 'dependency.c', 'disk.c',
+  'activation.c', 'changes.c', 'cluster.c', 'colocation.c', 'command.c', 'copy.c', 'dependency.c', 'disk.c',
   'disk_wait.c', 'drain.c', 'path_disks.c', 'possible.c',
   'expression.c', 'follow.c', 'forecast.c', 'group.c', 'group_set.c', 'health.c', 'list.c',
   'load.c', 'loss.c', 'masked_value.c', 'model.c', 'network.c', 'note.c', 'object_key.c',

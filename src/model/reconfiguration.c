@@ -14,6 +14,47 @@ int reconfiguration_append_part(struct buffer *data, const char *id, const void 
     return buffer_failed(data) ? -ENOMEM : 0;
 }
 
+int creation_append_part(struct buffer *data, const struct model_command *part)
+{
+    _cleanup_(buffer_fini) struct buffer encoded = {};
+    const int r = model_command_encode(part, &encoded);
+    if (r < 0)
+        return r;
+    buffer_append_u32(data, (uint32_t)encoded.size);
+    return buffer_append(data, encoded.data, encoded.size);
+}
+
+static bool is_part_of_creation(const struct model_command *part)
+{
+    switch (part->kind) {
+    case COMMAND_CREATE_GROUP:
+    case COMMAND_CREATE_RESOURCE:
+    case COMMAND_SET_COMMON_PROPERTIES:
+    case COMMAND_SET_PRIVATE_PROPERTIES:
+    case COMMAND_SET_LIST:
+    case COMMAND_SET_DEPENDENCIES:
+    case COMMAND_REMOVE_POSSIBLE_OWNER:
+        return part->name != NULL;
+    default:
+        return false;
+    }
+}
+
+static const struct model_command *read_creation_part(struct command_parts *parts)
+{
+    const size_t size = reader_u32(&parts->rest);
+    const void *encoded = reader_bytes(&parts->rest, size);
+    if (parts->rest.failed || model_command_decode(encoded, size, &parts->part) < 0 ||
+        !is_part_of_creation(&parts->part)) {
+        parts->rest.failed = true;
+        return NULL;
+    }
+    parts->count++;
+    parts->part.actor = parts->whole->actor;
+    parts->part.detail = parts->whole->detail;
+    return &parts->part;
+}
+
 struct command_parts command_parts_of(const struct model_command *in)
 {
     return (struct command_parts){.whole = in, .rest = reader_over(in->data, in->size)};
@@ -22,10 +63,12 @@ struct command_parts command_parts_of(const struct model_command *in)
 const struct model_command *command_parts_next(struct command_parts *parts)
 {
     struct reader *rest = &parts->rest;
-    if (parts->whole->kind != COMMAND_RECONFIGURE)
+    if (parts->whole->kind != COMMAND_RECONFIGURE && parts->whole->kind != COMMAND_CREATE_OBJECTS)
         return parts->count++ == 0 ? parts->whole : NULL;
     if (rest->failed || reader_left(rest) == 0)
         return NULL;
+    if (parts->whole->kind == COMMAND_CREATE_OBJECTS)
+        return read_creation_part(parts);
     const size_t id_size = reader_u32(rest);
     const char *id = (const char *)reader_bytes(rest, id_size);
     const size_t size = reader_u32(rest);

@@ -5,13 +5,19 @@
 #include "model/model.h"
 
 /* The data of COMMAND_RECONFIGURE is a series of parts, each for another resource. A part has the
- * resource's id with a NUL, and then a property list, each after its size in 32 bits. */
+ * resource's id with a NUL, and then a property list, each after its size in 32 bits.
+ *
+ * The parts of COMMAND_CREATE_OBJECTS are encoded commands, each after its size. They create groups
+ * and resources, and set the properties, owners and dependencies of these. Each has the name of its
+ * object. */
 
 /* The limit leaves room for the rest of the command in a message to another node. */
 constexpr size_t MAX_RECONFIGURATION = 3u << 20;
 
 /* Returns 0 or -ENOMEM. */
 int reconfiguration_append_part(struct buffer *data, const char *id, const void *list, size_t size);
+/* Returns as model_command_encode(). */
+int creation_append_part(struct buffer *data, const struct model_command *part);
 
 struct command_parts {
     const struct model_command *whole;
@@ -21,8 +27,8 @@ struct command_parts {
 };
 
 struct command_parts command_parts_of(const struct model_command *in);
-/* Returns the next part of a RECONFIGURE as a SET_PRIVATE_PROPERTIES, or NULL at the end. Any other
- * command is its own only part. */
+/* Returns the next part, or NULL at the end. That of a RECONFIGURE is a SET_PRIVATE_PROPERTIES. A
+ * command without parts is its own only one. */
 const struct model_command *command_parts_next(struct command_parts *parts);
 
 #define COMMAND_PARTS_FOREACH(part, in)                                                            \

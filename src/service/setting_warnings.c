@@ -82,9 +82,8 @@ static int warn_of_private_values(const struct request *r, const struct object *
     return 0;
 }
 
-/* Accepts an object of NULL and a malformed list, which the command itself refuses. */
-static int warn_of_property_list(const struct request *r, const struct object *o,
-                                 const struct model_command *set, struct buffer *warnings)
+int warn_of_property_list(const struct request *r, const struct object *o,
+                          const struct model_command *set, struct buffer *warnings)
 {
     _cleanup_(property_table_fini) struct property_table changes = {0};
     if (!o || set->size == 0)

@@ -409,6 +409,18 @@ static uint32_t handle_await_forecast(struct failover *, const struct model_comm
     return ERR_SUCCESS;
 }
 
+static uint32_t dispatch_command(struct failover *f, const struct model_command *in);
+
+/* create_objects.c has rehearsed the parts, so none is refused. */
+static uint32_t handle_create_objects(struct failover *f, const struct model_command *in)
+{
+    const struct model_command *part;
+    uint32_t code = ERR_SUCCESS;
+    COMMAND_PARTS_FOREACH (part, in)
+        code = code ? code : dispatch_command(f, part);
+    return code;
+}
+
 static uint32_t dispatch_command(struct failover *f, const struct model_command *in)
 {
     switch (in->kind) {

@@ -85,9 +85,10 @@ uint32_t parking_guard_request(struct pacemaker *p, const struct model_command *
 int timeouts_read_report(struct pacemaker *p, const json_t *report); /* 0 or -ENOMEM */
 bool pacemaker_find_timeouts(const struct engine *e, const struct resource *r,
                              struct engine_timeouts *ret);
-/* Adds "timeouts" and "warning" to the request. Returns a Win32 code or VALIDATOR_ASKS. */
-uint32_t timeouts_amend_request(struct pacemaker *p, const struct model_command *in,
-                                json_t *request);
+/* Adds "timeouts" and "warning" to the request. `m` is the model, or the copy of a rehearsal.
+ * Returns a Win32 code or VALIDATOR_ASKS. */
+uint32_t timeouts_amend_request(struct pacemaker *p, const struct model *m,
+                                const struct model_command *in, json_t *request);
 
 /* ---- pending.c ---- */
 
@@ -121,6 +122,12 @@ void pending_forget_all(struct pacemaker *p);    /* the node stops leading; the 
  * parking_guard_request(). */
 uint32_t reconfigure_encode(struct pacemaker *p, const struct model_command *in, json_t *requests,
                             char **ret_reason);
+
+/* ---- create_objects.c ---- */
+
+/* Does the same for a CREATE_OBJECTS. */
+uint32_t create_objects_encode(struct pacemaker *p, const struct model_command *in,
+                               json_t *requests, char **ret_reason);
 
 /* ---- awaited.c ---- */
 

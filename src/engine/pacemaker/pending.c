@@ -219,6 +219,7 @@ static bool edits_configuration(const struct model_command *in)
     case COMMAND_DELETE_GROUP:
     case COMMAND_RENAME_GROUP:
     case COMMAND_CREATE_RESOURCE:
+    case COMMAND_CREATE_OBJECTS:
     case COMMAND_DELETE_RESOURCE:
     case COMMAND_RENAME_RESOURCE:
     case COMMAND_CHANGE_RESOURCE_GROUP:
@@ -374,7 +375,8 @@ void on_adapter_intent(struct pacemaker *p, const json_t *line)
 
 static bool changes_members_of_groups(enum command_kind kind)
 {
-    return kind == COMMAND_CREATE_RESOURCE || kind == COMMAND_CHANGE_RESOURCE_GROUP;
+    return kind == COMMAND_CREATE_RESOURCE || kind == COMMAND_CREATE_OBJECTS ||
+           kind == COMMAND_CHANGE_RESOURCE_GROUP;
 }
 
 void on_adapter_answer(struct pacemaker *p, const json_t *line)

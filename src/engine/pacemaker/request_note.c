@@ -18,6 +18,8 @@ void request_note_store(struct model *m, const struct model_command *in, const j
     _cleanup_free_ char *key = text_format(KEY_PREFIX "%s", in->request_id);
     struct model_command brief = *in;
     brief.size = 0;
+    if (brief.kind == COMMAND_CREATE_OBJECTS) /* it ends alike, and release 1.9 knows this kind */
+        brief.kind = COMMAND_CREATE_RESOURCE;
     if (!key || model_command_encode(&brief, &encoded) < 0 ||
         base64_append(&text, encoded.data, encoded.size) < 0) {
         model_fail(m);

@@ -39,12 +39,11 @@ bool pacemaker_find_timeouts(const struct engine *e, const struct resource *r,
     return true;
 }
 
-uint32_t timeouts_amend_request(struct pacemaker *p, const struct model_command *in,
-                                json_t *request)
+uint32_t timeouts_amend_request(struct pacemaker *p, const struct model *m,
+                                const struct model_command *in, json_t *request)
 {
     _cleanup_(timeout_change_fini) struct timeout_change c = {0};
     struct engine_timeouts written = {0};
-    const struct model *m = p->options->model;
     const struct resource *r = model_resource(m, json_text_field(request, "object"));
     if (r)
         pacemaker_find_timeouts(&p->e, r, &written);

@@ -59,14 +59,27 @@ static const xmlNode *find_id(const xmlNode *parent, const char *name, const cha
     return found;
 }
 
+/* Works like find_id() within the configuration. */
+static const xmlNode *find_configured_id(const struct cib_edit *e, const xmlNode *parent,
+                                         const char *name, const char *id)
+{
+    const xmlNode *first = e->index && id ? cib_get(&e->index->ids, NULL, id) : NULL;
+    if (e->index && !first)
+        return NULL;
+    for (const xmlNode *n = first; n && (!name || cib_is(first, name)); n = n->parent)
+        if (n->parent == parent)
+            return first;
+    return find_id(parent, name, id);
+}
+
 const xmlNode *cib_resource_xml(const struct cib_edit *e, const char *id)
 {
-    return id ? find_id(cib_first(e->configuration, "resources"), NULL, id) : NULL;
+    return id ? find_configured_id(e, cib_first(e->configuration, "resources"), NULL, id) : NULL;
 }
 
 const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n)
 {
-    return find_id(e->configuration, (const char *)n->name, cib_attribute(n, "id"));
+    return find_configured_id(e, e->configuration, (const char *)n->name, cib_attribute(n, "id"));
 }
 
 static const xmlNode *enclosing_element(const xmlNode *n, const char *name)
@@ -86,13 +99,19 @@ const xmlNode *cib_template_of(const xmlNode *resource)
     return NULL;
 }
 
-bool cib_is_referred_to(const xmlNode *within, const char *id)
+static bool has_id_reference(const xmlNode *within, const char *id)
 {
     CIB_FOREACH (n, within, NULL) {
-        if (cib_has(n, "id-ref", id) || cib_is_referred_to(n, id))
+        if (cib_has(n, "id-ref", id) || has_id_reference(n, id))
             return true;
     }
     return false;
+}
+
+bool cib_is_referred_to(const struct cib_edit *e, const char *id)
+{
+    return (!e->index || cib_get(&e->index->references, NULL, id)) &&
+           has_id_reference(e->configuration, id);
 }
 
 /* ---- changing ---- */
@@ -182,7 +201,8 @@ static char *choose_unused_id(struct cib_edit *e, const char *wanted)
         *c = is_letter(*c) || strchr("-.0123456789", *c) ? *c : '-';
     char *id = base ? strdup(base) : NULL;
     for (unsigned n = 2;
-         id && (find_id(e->configuration, NULL, id) || find_id(e->update, NULL, id)); n++) {
+         id && (find_configured_id(e, e->configuration, NULL, id) || find_id(e->update, NULL, id));
+         n++) {
         free(id);
         id = text_format("%s-%u", base, n);
     }

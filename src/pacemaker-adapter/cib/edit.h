@@ -12,14 +12,20 @@
 #include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/cib/xml.h"
 
+/* An index has the first element with each "id" and "id-ref" that a configuration has ever had. */
+struct cib_index {
+    struct cib_table ids, references;
+};
+
 /* Builds one change of a CIB's configuration. It does no I/O and only reads the tree. The first
  * error is kept, and the functions do nothing after it, so a series of calls needs only one check
  * at its end. */
 struct cib_edit {
     const xmlNode *configuration;
-    xmlNode *update;      /* <configuration> with only the changed parts; NULL if none */
-    struct buffer remove; /* XPath of the elements to remove; empty if none */
-    uint32_t code;        /* Win32 code of the first error, or 0 */
+    const struct cib_index *index; /* of `configuration`; may be NULL */
+    xmlNode *update;               /* <configuration> with only the changed parts; NULL if none */
+    struct buffer remove;          /* XPath of the elements to remove; empty if none */
+    uint32_t code;                 /* Win32 code of the first error, or 0 */
     char *reason;
     const struct cib_node *node; /* node for which rules of options are read, or NULL */
 };
@@ -48,8 +54,8 @@ const xmlNode *cib_resource_xml(const struct cib_edit *e, const char *id);
  * new. */
 const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n);
 const xmlNode *cib_template_of(const xmlNode *resource); /* NULL if it has none */
-/* Returns whether an id-ref at any depth below `within` names this id. */
-bool cib_is_referred_to(const xmlNode *within, const char *id);
+/* Returns whether an id-ref of the configuration names this id. */
+bool cib_is_referred_to(const struct cib_edit *e, const char *id);
 /* Returns whether an <op> has this name and applies to a resource in its ordinary running role. A
  * monitor for the role Stopped or Promoted does not count, and does not replace the template's
  * ordinary monitor. */

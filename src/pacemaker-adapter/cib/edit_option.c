@@ -75,7 +75,7 @@ const char *cib_option_xml(const xmlNode *owner, const char *set, const char *na
 static bool is_unshared(const struct cib_edit *e, const xmlNode *n)
 {
     const char *id = cib_attribute(n, "id");
-    return id && !cib_is_referred_to(e->configuration, id);
+    return id && !cib_is_referred_to(e, id);
 }
 
 static bool is_own_set(const struct cib_edit *e, const xmlNode *set)

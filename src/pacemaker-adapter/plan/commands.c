@@ -17,6 +17,7 @@
 #include "pacemaker-adapter/plan/reconfigure.h"
 #include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
+#include "pacemaker-adapter/plan/series.h"
 #include "pacemaker-adapter/report/config.h"
 
 void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in)
@@ -34,12 +35,13 @@ void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in)
         plan_prepare_request(snapshot, json_array_get(parts, i));
 }
 
-void plan_request(struct plan *p)
+/* Returns whether the command can change the order of nested disks, or starts them. */
+static bool plan_named_command(struct plan *p)
 {
     static const struct {
         const char *name;
         void (*plan)(struct plan *p);
-        bool orders_disks; /* it can change the order of nested disks, or starts them */
+        bool orders_disks;
     } commands[] = {
         {"create-group", plan_create_group},
         {"create-resource", plan_create_resource, .orders_disks = true},
@@ -72,23 +74,42 @@ void plan_request(struct plan *p)
         {"maintenance", plan_maintenance},
     };
     const char *name = plan_text(p, "command");
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
+        if (strcmp(commands[i].name, name) == 0) {
+            commands[i].plan(p);
+            return commands[i].orders_disks;
+        }
+    }
+    cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "the adapter does not know the command '%s'",
+                    name);
+    return false;
+}
+
+/* The disks are ordered once for the whole series, because that reads the whole CIB. */
+static void plan_request_of_series(struct plan *p, json_t *in)
+{
+    plan_prepare_request(p->snapshot, in);
+    plan_named_command(p);
+    plan_warn_of_incomplete(p);
+    plan_warn_of_defeated(p);
+}
+
+void plan_request(struct plan *p)
+{
     if (!plan_has_quorum(p))
         return;
     if (json_object_get(p->in, "failure")) {
         plan_end_interim_stop(p);
         return;
     }
-    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
-        if (strcmp(commands[i].name, name) == 0) {
-            commands[i].plan(p);
-            if (commands[i].orders_disks)
-                plan_order_nested_disks(p);
-            plan_keep_failures_of_replicas(p);
-            plan_warn_of_incomplete(p);
-            plan_warn_of_defeated(p);
-            return;
-        }
+    if (strcmp(plan_text(p, "command"), "series") == 0) {
+        plan_series(p, plan_request_of_series);
+        plan_order_nested_disks(p);
+        return;
     }
-    cib_edit_refuse(&p->edit, ERR_INVALID_PARAMETER, "the adapter does not know the command '%s'",
-                    name);
+    if (plan_named_command(p))
+        plan_order_nested_disks(p);
+    plan_keep_failures_of_replicas(p);
+    plan_warn_of_incomplete(p);
+    plan_warn_of_defeated(p);
 }

@@ -123,9 +123,9 @@ static void write_nesting_orders(struct plan *p, const struct cluster_state *aft
     }
 }
 
-static bool has_anchored_disk(const struct plan *p)
+static bool has_anchored_disk(const xmlNode *configuration)
 {
-    CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), "primitive") {
+    CIB_FOREACH (n, cib_first(configuration, "resources"), "primitive") {
         if (is_anchored_disk(n))
             return true;
     }
@@ -134,7 +134,8 @@ static bool has_anchored_disk(const struct plan *p)
 
 void plan_order_nested_disks(struct plan *p)
 {
-    if (p->edit.code || !has_anchored_disk(p))
+    if (p->edit.code ||
+        !(has_anchored_disk(p->edit.configuration) || has_anchored_disk(p->edit.update)))
         return;
     struct cluster_state *after = NULL;
     xmlDoc *copy = cib_copy_document(p->snapshot->tree);

@@ -34,7 +34,7 @@ static bool shares_operations(const struct plan *p, const xmlNode *primitive)
     const xmlNode *own = cib_first(primitive, "operations");
     const xmlNode *used = own ? own : cib_first(cib_template_of(primitive), "operations");
     const char *id = cib_attribute(own, "id");
-    return cib_attribute(used, "id-ref") || (id && cib_is_referred_to(p->edit.configuration, id));
+    return cib_attribute(used, "id-ref") || (id && cib_is_referred_to(&p->edit, id));
 }
 
 /* An attribute of the <op> would override the rule. */

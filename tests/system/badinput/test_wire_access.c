@@ -25,7 +25,7 @@ static const char commands[] =
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
     "HoldReader FindDiskHolder CheckResource SetGroupDependencyExpression "
     "SetGroupSetDependencyExpression Reconfigure PreviewReconfigure ReportListener "
-    "SetProperties Request "
+    "SetProperties CreateObjects Request "
     "PreviewConfiguration "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 

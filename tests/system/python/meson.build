@@ -19,6 +19,9 @@ test('python-effects', files('test_effects.py'), args: meson.project_build_root(
   depends: [clusapi_lib, clusport, clusportd, engine_stage, lone_group, shipped_agents],
   env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib'}, suite: 'plain', timeout: 180)
 
+test('python-listener_cost', files('test_listener_cost.py'), args: meson.project_build_root(), depends: [clusapi_lib, clusport, clusportd],
+  env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 180)
+
 # The checker of promises leaves out the ports of readers, and knows one history.
 foreach name, cases : {'python-turns': ['Python', 'Hooks'], 'python-turns-hung': ['HungHolders', 'SeveralNodes'],
                        'python-turns-frozen': ['FrozenService']}
