@@ -1,10 +1,15 @@
 # SPDX-License-Identifier: MIT
-"""Watch a cluster and change it.
+"""Watch a cluster, keep something equal to it, and change it.
 
     import clusport
 
     for event in clusport.watch("resource.state"):
         print(event.name, event.old, "->", event.new)
+
+    def update_dns(state):
+        print({group.name: group.owner for group in state.groups})
+
+    clusport.reconcile(update_dns, groups="shop-*")
 
     with clusport.Cluster() as cluster:
         cluster.groups["web"].online(wait=True, timeout=30)
@@ -16,7 +21,7 @@ A NUL in a string raises ValueError.
 
 from . import _events, _words
 from ._answers import Forecast, Gap, GroupForecast, GroupHealth, Incident, Obstacle, Outage, Step
-from ._cluster import Cluster, Status, watch, watch_async
+from ._cluster import Cluster, Status, reconcile, reconcile_async, watch, watch_async
 from ._errors import Error, NotFound, Timeout
 from ._events import Event, Failure, kinds
 from ._lab import Lab
@@ -24,13 +29,15 @@ from ._objects import Group, Node, Resource
 from ._position import Position
 from ._problems import Affected, Condition, Problem
 from ._reading import Info, Selected
+from ._reconcile import ClusterState, ObjectState
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
-__all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Failure",
-           "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident", "Info", "Lab",
-           "Node", "NotFound", "Obstacle", "Outage", "Position", "Problem", "Resource", "Selected",
-           "Status", "Step", "Timeout", "Value", "Watch", "kinds", "watch", "watch_async"]
+__all__ = ["Affected", "AsyncWatch", "Cluster", "ClusterState", "Condition", "Error", "Event",
+           "Failure", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident",
+           "Info", "Lab", "Node", "NotFound", "ObjectState", "Obstacle", "Outage", "Position",
+           "Problem", "Resource", "Selected", "Status", "Step", "Timeout", "Value", "Watch",
+           "kinds", "reconcile", "reconcile_async", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new
 Kind = _words.Kind  # the type of Event.kind

@@ -76,7 +76,13 @@ class Query(ctypes.Structure):
 class Objects(ctypes.Structure):
     _fields_ = [("size", DWORD), ("quorate", c_int), ("revision", c_uint64), ("count", DWORD), ("counts", DWORD * 15),
                 ("parts", POINTER(c_char_p)), ("texts", c_void_p), ("texts_size", c_size_t),
-                ("stale", ctypes.c_char * 32)]
+                ("stale", ctypes.c_char * 32), ("history", ctypes.c_char * 32),
+                ("digest", ctypes.c_char * 40), ("turn", c_uint64)]
+
+
+class StateOptions(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("flags", DWORD), ("reader", c_char_p), ("name", c_char_p),
+                ("limit", DWORD), ("every", DWORD), ("pause", DWORD), ("retry", DWORD)]
 
 
 class Progress(ctypes.Structure):
@@ -124,6 +130,10 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportGetFd": (DWORD, c_void_p, POINTER(c_int)),
     "ClusportGetEvents": (DWORD, c_void_p, DWORD, DWORD, POINTER(POINTER(Events))),
     "ClusportReadObjects": (DWORD, c_void_p, POINTER(Query), POINTER(POINTER(Objects))),
+    "ClusportCreateStatePort": (DWORD, c_void_p, POINTER(Query), POINTER(StateOptions),
+                                POINTER(c_void_p)),
+    "ClusportGetState": (DWORD, c_void_p, DWORD, POINTER(POINTER(Objects))),
+    "ClusportFinishState": (DWORD, c_void_p, c_char_p),
     "ClusportWait": (DWORD, c_void_p, POINTER(Wait), DWORD),
     "ClusportGetRevision": (DWORD, c_void_p, POINTER(c_uint64)),
     "ClusportAcknowledge": (DWORD, c_size_t),

@@ -7,13 +7,13 @@ import os
 import threading
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Optional, Union
+from typing import NoReturn, Optional, Union
 
-from . import _api, _reading, _registry, _values
+from . import _api, _reading, _reconcile, _registry, _values
 from ._answers import Forecast, Gap, Incident, Outage, read_forecast, read_gaps, read_incidents, read_outages
 from ._api import lib
 from ._errors import Error, check_code, check_handle
@@ -22,6 +22,7 @@ from ._position import FilePath, Position
 from ._problems import Problem, read_problems
 from ._reader import ReaderWatch
 from ._reading import INFO, Info, read
+from ._reconcile import Handler, StatePort
 from ._selection import Names, select
 from ._types import warn_of_unknown_properties
 from ._values import Value
@@ -307,3 +308,52 @@ def watch_async(filter: str = "*", *, objects: GivenObjects = None, groups: Name
     return AsyncWatch(watch(filter, objects=objects, groups=groups, types=types, since=since, initial=initial,
                             timeout=timeout, socket=socket, cluster=cluster, position=position,
                             once_per_cluster=once_per_cluster, limit=limit))
+
+
+def reconcile(handler: Handler, *, objects: GivenObjects = None, groups: Names = None,
+              types: Names = None, common: bool = False, once_per_cluster: Optional[str] = None,
+              every: Optional[float] = None, limit: float = 60, socket: Optional[str] = None,
+              cluster: Optional[str] = None) -> NoReturn:
+    """Keeps something outside equal to the cluster, by calling handler(state) with a ClusterState.
+
+    The first call comes at once, even if nothing is selected. Another one comes whenever the
+    selected objects differ from the last state that the handler has handled. A burst of changes
+    gives one call. There is no call while the node has only the last known states.
+
+    An exception in the handler goes to the logger "clusport". The handler is then called again with
+    the newest state, after 1 second at first and after 30 at most. When it has kept failing for a
+    minute, `clusport status` has a warning. The function never returns: Ctrl-C ends the loop, and
+    so does sys.exit() in the handler.
+
+    objects, groups, types, socket, cluster
+             as for watch(). `groups` and `types` select no nodes
+    common   also read the common properties, so that their changes cause a call too
+    once_per_cluster
+             a name: of all programs in the cluster that have it, one is called, and the others
+             stand by. See ClusterState.turn
+    every    seconds after which the handler is called again without a change. That repairs a
+             receiver that has lost its data
+    limit    with `once_per_cluster`, the seconds that a call may take, as for watch(). A longer
+             call is not interrupted
+    """
+    _reconcile.check_handler(handler)
+    with Cluster(socket, name=cluster) as opened:
+        selection = select(name_objects(opened, objects), groups, types)
+        port = StatePort(opened._handle, selection, common, once_per_cluster, every, limit)
+    with closing(port):
+        _reconcile.run(port, handler)
+
+
+async def reconcile_async(handler: Handler, *, objects: GivenObjects = None, groups: Names = None,
+                          types: Names = None, common: bool = False,
+                          once_per_cluster: Optional[str] = None, every: Optional[float] = None,
+                          limit: float = 60, socket: Optional[str] = None,
+                          cluster: Optional[str] = None) -> NoReturn:
+    """Works like reconcile(), for a handler that may be an `async def`. Cancel the task to end it.
+    Its start and its end block the event loop until the service has answered."""
+    _reconcile.check_handler(handler)
+    with Cluster(socket, name=cluster) as opened:
+        selection = select(name_objects(opened, objects), groups, types)
+        port = StatePort(opened._handle, selection, common, once_per_cluster, every, limit)
+    with closing(port):
+        await _reconcile.run_async(port, handler)

@@ -8,6 +8,8 @@ from typing import Optional
 from . import _api
 from ._api import lib
 
+_LONGEST_PERIOD = 24 * 86400  # seconds
+
 
 def printable(text: str) -> str:
     """Escapes control characters, because names and messages come from others, and a terminal would obey them."""
@@ -35,6 +37,14 @@ class Timeout(Error, TimeoutError):
     """The timeout has expired."""
 
     __module__ = "clusport"
+
+
+def to_milliseconds(what: str, argument: str, seconds: float) -> int:
+    """Converts a period for an option of a port, where 0 would stand for the default."""
+    if not 0 < seconds <= _LONGEST_PERIOD:
+        raise Error(what, _api.ERROR_INVALID_PARAMETER,
+                    f"`{argument}` must be more than 0 seconds and at most 24 days")
+    return max(round(seconds * 1000), 1)
 
 
 def _error(what: str, code: int) -> Error:

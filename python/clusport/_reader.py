@@ -8,16 +8,13 @@ from collections.abc import Iterator
 from time import monotonic
 from typing import Any, Optional, Union
 
-from . import _api
 from . import _cluster  # for annotations only, which typing.get_type_hints() evaluates
 from ._api import lib
-from ._errors import Error, Timeout
+from ._errors import Timeout, to_milliseconds
 from ._events import Event
 from ._position import Position
 from ._values import check_string
 from ._watch import Watch
-
-_LONGEST_LIMIT = 24 * 86400  # seconds
 
 
 class ReaderWatch(Watch):
@@ -28,10 +25,8 @@ class ReaderWatch(Watch):
                  since: Union[Position, int, None], initial: bool, timeout: Optional[float],
                  name: str, limit: float) -> None:
         check_string(name)
-        if not 0 < limit <= _LONGEST_LIMIT:
-            raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER,
-                        "`limit` must be more than 0 seconds and at most 24 days")
-        self._options = {"reader": name.encode(), "limit": max(round(limit * 1000), 1)}
+        limit_ms = to_milliseconds(f"cannot watch '{filter}'", "limit", limit)
+        self._options = {"reader": name.encode(), "limit": limit_ms}
         self._has_snapshots = initial
         # Only "port.current" shows that a turn has begun with an empty snapshot.
         self._hides_current = initial and not {"port.*", "port.current"} & {*filter.split(",")}

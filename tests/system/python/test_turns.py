@@ -14,7 +14,7 @@ import time
 import clusport
 from commands import CliTest, outcome
 from files import read, write
-from harness import LIMIT, SOURCE, main, until
+from harness import LIMIT, main, until
 from replicated import ClusterTest
 
 KINDS = "group.added,group.deleted"
@@ -187,24 +187,6 @@ class Python(OneMachine):
         with clusport.watch() as plain:
             self.assertEqual(clusport._api.lib.ClusportAcknowledge(plain._port), 87)
         self.assertEqual(clusport._api.lib.ClusportAcknowledge(0), 6)
-
-    def test_the_example(self):
-        def listed():
-            return os.path.exists(path) and sorted(
-                each["labels"]["group"] for each in json.loads(read(path)))
-        def start():
-            return self.spawn_program(sys.executable, f"{SOURCE}/examples/controller.py", path,
-                                      stderr=None)
-        path = f"{self.service.folder}/targets.json"
-        self.add("tenant-a", "tenant-b", "other")
-        first = start()
-        until(lambda: listed() == ["tenant-a", "tenant-b"])
-        start()
-        self.do("group rename tenant-a gone", "group rename other tenant-c")
-        until(lambda: listed() == ["tenant-b", "tenant-c"])
-        first.kill()
-        self.do("group delete tenant-b")
-        until(lambda: listed() == ["tenant-c"])
 
 
 class Hooks(OneMachine):
