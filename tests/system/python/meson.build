@@ -11,6 +11,11 @@ test('python-positions', files('test_positions.py'), args: meson.project_build_r
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group, shipped_agents],
   env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 180)
 
+# The checker of promises does not know state ports.
+test('python-reconcile', files('test_reconcile.py'), args: meson.project_build_root(),
+  depends: [clusapi_lib, clusport, clusportd, shipped_agents],
+  env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 180)
+
 # This test has several clusters at once, each with a history of its own.
 test('python-lab', files('test_lab.py'), args: meson.project_build_root(), depends: [clusapi_lib, clusport, clusportd, shipped_agents],
   env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 180)
