@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/object_parts.h"
 
+#include "base/secret_value.h"
 #include "model/disk.h"
 #include "model/internal.h"
 #include "model/progress.h"
@@ -15,6 +16,7 @@ struct part_writer {
     const struct netinterface *interface;
     bool shows_secrets;
     uint32_t leader;
+    struct parts_memo *memo;
     struct buffer *out;
 };
 
@@ -97,9 +99,22 @@ static void put_excluded_nodes_part(const struct part_writer *w)
     }
 }
 
+static bool has_secret_in_strings(const struct property *p)
+{
+    const char *data = p->data;
+    for (size_t at = 0; has_property_strings(p) && at < p->size; at += strlen(data + at) + 1)
+        if (secret_is_in_value(data + at))
+            return true;
+    return false;
+}
+
 static int put_announced_property(const struct property *p, void *context)
 {
     const struct part_writer *w = context;
+    if (!model_is_withheld(w->o, p->name) && !has_secret_in_strings(p)) { /* it needs no copy */
+        object_table_put_property(w->out, p);
+        return 0;
+    }
     _cleanup_(property_table_fini) struct property_table copy = {0};
     w->out->failed |= property_set(&copy, p) < 0;
     model_blank_secrets(w->o, &copy);
@@ -117,12 +132,55 @@ static int put_shown_property(const struct property *p, void *context)
     return 0;
 }
 
+/* Returns whether two groups or resources announce the same common properties, except for Name. */
+static bool have_same_common(const struct model *m, const struct object *a, const struct object *b)
+{
+    if (a->type != b->type || a->common.count != b->common.count)
+        return false;
+    const struct resource *x = (const struct resource *)a, *y = (const struct resource *)b;
+    if (a->type == OBJECT_RESOURCE && (x->resource_type != y->resource_type ||
+                                       resource_shown_type(m, x) != resource_shown_type(m, y)))
+        return false;
+    for (const struct property *p = a->common.items; p && p < a->common.items + a->common.count;
+         p++) {
+        const struct property *other = property_find_same(&b->common, p);
+        if (!other || !property_equal(p, other))
+            return false;
+    }
+    return true;
+}
+
+static bool copy_memorized_common(const struct part_writer *w)
+{
+    for (size_t i = 0; i < MIN(w->memo->count, ARRAY_SIZE(w->memo->parts)); i++) {
+        const struct memorized_part *known = &w->memo->parts[i];
+        if (!have_same_common(w->m, known->object, w->o))
+            continue;
+        if (buffer_reserve(w->out, known->size) == 0) /* so the source does not move */
+            buffer_append(w->out, w->out->data + known->at, known->size);
+        object_table_put_property(
+            w->out, &(struct property){.name = "Name", .format = PROPERTY_SZ, .data = w->o->name});
+        return true;
+    }
+    return false;
+}
+
 static void put_announced_common_part(const struct part_writer *w)
 {
     _cleanup_(property_table_fini) struct property_table t = {};
+    const bool uses_memo = w->group || w->resource;
+    const size_t start = w->out->size;
+    if (uses_memo && copy_memorized_common(w))
+        return;
     w->out->failed |= snapshot_read_properties(w->m, w->o, PROPERTIES_COMMON, &t) < 0;
-    for (size_t i = 0; i < t.count; i++)
+    for (size_t i = 0; i < t.count; i++) {
+        if (uses_memo && i + 1 == t.count && !buffer_failed(w->out)) {
+            INVARIANT(strcmp(t.items[i].name, "Name") == 0);
+            w->memo->parts[w->memo->count++ % ARRAY_SIZE(w->memo->parts)] =
+                (struct memorized_part){w->o, start, w->out->size - start};
+        }
         object_table_put_property(w->out, &t.items[i]);
+    }
 }
 
 static void put_failure_part(const struct part_writer *w)
@@ -269,7 +327,7 @@ static void put_object_part(struct part_writer *w, enum object_part part)
 }
 
 void model_put_parts(const struct model *m, const struct object *o, const struct object_query *q,
-                     bool shows_secrets, struct buffer *out)
+                     bool shows_secrets, struct parts_memo *memo, struct buffer *out)
 {
     struct part_writer w = {
         .m = m,
@@ -279,6 +337,7 @@ void model_put_parts(const struct model *m, const struct object *o, const struct
         .interface = o->type == OBJECT_NETWORK_INTERFACE ? (const struct netinterface *)o : NULL,
         .shows_secrets = shows_secrets,
         .leader = q->leader,
+        .memo = memo,
         .out = out};
     for (size_t i = 0; i < q->part_count; i++)
         put_object_part(&w, q->parts[i]);

@@ -20,6 +20,7 @@ struct object_page {
     bool has_checked, has_unchecked; /* of the resources on all pages, and those of their groups */
     struct key_view key;             /* if the query is for one */
     struct buffer table;
+    struct parts_memo memo;
 };
 
 static void object_page_fini(struct object_page *p)
@@ -103,7 +104,8 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
         if (!page_takes_object(p))
             continue;
         model_prefetch(&found, i);
-        model_put_parts(request_model(r), found.items[i], &p->query, may_see_secrets(r), &p->table);
+        model_put_parts(request_model(r), found.items[i], &p->query, may_see_secrets(r), &p->memo,
+                        &p->table);
         count++;
     }
     return count;
