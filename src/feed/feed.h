@@ -146,6 +146,9 @@ struct feed_waiter;
 struct feed_waiters {
     struct feed_waiter *list;
     uint32_t round, wakers;
+    /* If the owner sets bits of feed_bits_of_group() here, a wait may ignore its own `bits`, and
+     * sleep through the changes that stay within other groups. */
+    uint32_t group_bits;
     pthread_cond_t returned;
 };
 
@@ -163,6 +166,10 @@ void feed_wake_waiters(struct feed_waiters *w, pthread_mutex_t *lock);
 #define FEED_BIT_LOCAL 0x80000000u
 /* Returns the version 1 flag of a kind, or the bit that kinds without a flag share. */
 uint32_t feed_bits_of_kind(unsigned kind);
+/* Returns the bit that a change of this group or of its resources wakes. Groups share 32 bits. The
+ * changes that may concern any group wake them all: those of nodes, types and the like, a new or
+ * deleted group, a rename, and a resource's move. Those of the registry wake none. */
+uint32_t feed_bits_of_group(const char *id);
 
 /* ---- a private feed: its writer and its readers are threads of one process ---- */
 

@@ -102,9 +102,13 @@ static inline bool feed_ring_size_valid(uint64_t size)
     return size >= 64u << 10 && size <= 1u << 30 && (size & (size - 1)) == 0;
 }
 
-/* The content of a wake word's file. */
+/* The content of a wake word's file. That of release 1.9 ends after `sequence`, so its mapping has
+ * zeroes there. */
 struct feed_wake_page {
     _Atomic uint32_t sequence; /* the futex; each batch increments it */
+    /* This futex counts alike, but is woken with the bits of feed_bits_of_group(). */
+    _Atomic uint32_t group_sequence;
+    uint32_t has_group_sequence;
 };
 
 /* A reader's mapping. */

@@ -63,7 +63,7 @@ int feed_open(int fd, int wake_fd, struct feed **ret)
         munmap((void *)map, size);
         return -EBADMSG;
     }
-    r = wake_fd >= 0 ? map_file(wake_fd, sizeof(*f->wake), &wake, &wake_size) : 0;
+    r = wake_fd >= 0 ? map_file(wake_fd, sizeof(f->wake->sequence), &wake, &wake_size) : 0;
     if (r < 0) {
         munmap((void *)map, size);
         return r;

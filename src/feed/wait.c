@@ -31,6 +31,15 @@ uint32_t feed_bits_of_kind(unsigned kind)
     return flag ? flag : spare[kind % ARRAY_SIZE(spare)];
 }
 
+/* The service and all libraries must agree on this hash, which is FNV-1a. It ignores case. */
+uint32_t feed_bits_of_group(const char *id)
+{
+    uint32_t hash = 2166136261u;
+    for (; *id; id++)
+        hash = (hash ^ ((unsigned char)*id | 0x20u)) * 16777619u;
+    return 1u << (hash >> 27);
+}
+
 uint32_t feed_ticket(const struct feed *f)
 {
     return f->wake ? atomic_load_explicit(&f->wake->sequence, memory_order_acquire) : 0;
@@ -40,15 +49,15 @@ uint32_t feed_ticket(const struct feed *f)
  * which the service never wakes, and a program may wait on the word of a lost connection. */
 #define MAX_WAIT_S 1
 
-static int wait_on_shared_word(const struct feed *f, uint32_t ticket, uint32_t bits,
+static int wait_on_shared_word(const _Atomic uint32_t *word, uint32_t ticket, uint32_t bits,
                                const struct timespec *deadline)
 {
     const struct timespec until = clock_deadline(MAX_WAIT_S * NS_PER_S);
     bool to_deadline =
         deadline && (deadline->tv_sec < until.tv_sec ||
                      (deadline->tv_sec == until.tv_sec && deadline->tv_nsec <= until.tv_nsec));
-    long r = syscall(SYS_futex, &f->wake->sequence, FUTEX_WAIT_BITSET, ticket,
-                     to_deadline ? deadline : &until, NULL, bits | FEED_BIT_LOCAL);
+    long r = syscall(SYS_futex, word, FUTEX_WAIT_BITSET, ticket, to_deadline ? deadline : &until,
+                     NULL, bits);
     return r < 0 && errno == ETIMEDOUT && to_deadline ? -ETIMEDOUT : 0;
 }
 
@@ -100,8 +109,9 @@ int feed_wait(struct feed *f, uint32_t ticket, uint32_t bits, const struct times
     PRE(f->wake);
     if (f->supply)
         return wait_with_supply(f, ticket, bits, deadline);
-    return feed_is_private(f) ? wait_on_private_word(f, ticket, bits, deadline)
-                              : wait_on_shared_word(f, ticket, bits, deadline);
+    return feed_is_private(f)
+               ? wait_on_private_word(f, ticket, bits, deadline)
+               : wait_on_shared_word(&f->wake->sequence, ticket, bits | FEED_BIT_LOCAL, deadline);
 }
 
 bool feed_has_supply(const struct feed *f)
@@ -122,7 +132,8 @@ void feed_wake_local(const struct feed *f)
 /* A thread in feed_wait_locked(). The struct is on its stack. */
 struct feed_waiter {
     const struct feed *feed;
-    uint32_t round; /* number of the last wake-up whose reason the thread has seen */
+    uint32_t group_bits; /* not 0 if the thread waits on group_sequence */
+    uint32_t round;      /* number of the last wake-up whose reason the thread has seen */
     struct feed_waiter *next;
 };
 
@@ -165,8 +176,11 @@ int feed_wait_locked(struct feed_waiters *w, pthread_mutex_t *lock, struct feed 
     w->list = &me;
     if (f) {
         feed_ref(f); /* the caller's feed may be replaced during the wait */
+        me.group_bits = w->group_bits && f->wake->has_group_sequence ? w->group_bits : 0;
         pthread_mutex_unlock(lock);
-        r = feed_wait(f, ticket, bits, deadline);
+        r = me.group_bits
+                ? wait_on_shared_word(&f->wake->group_sequence, ticket, me.group_bits, deadline)
+                : feed_wait(f, ticket, bits, deadline);
         pthread_mutex_lock(lock);
         feed_unref(f);
     } else {
@@ -194,6 +208,8 @@ static bool wake_listed_waiters(struct feed_waiters *w, uint32_t round)
         any = true;
         if (!i->feed)
             without_feed = true;
+        else if (i->group_bits)
+            feed_futex_wake(&i->feed->wake->group_sequence, i->group_bits);
         else if (i->feed != woken)
             feed_wake_local(woken = i->feed);
     }

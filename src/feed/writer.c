@@ -20,6 +20,13 @@ struct feed_wake_word {
     int fd;
 };
 
+/* The bits with which the two futexes of a wake word are woken. */
+struct wake_bits {
+    uint32_t kinds, groups;
+};
+
+static const struct wake_bits all_wake_bits = {UINT32_MAX, UINT32_MAX};
+
 struct feed_writer {
     int fd;
     struct feed *private_feed;    /* a reference; it owns the memory. NULL if the feed is shared */
@@ -28,10 +35,10 @@ struct feed_writer {
     _Atomic uint64_t *index;
     _Atomic uint64_t *ring; /* the ring, as 64-bit words */
     uint64_t ring_size;
-    uint64_t position;    /* position of the next record; page->head ends a transaction */
-    uint64_t revision;    /* revision of the last record */
-    uint32_t open_bits;   /* wake bits of the records whose transaction has not ended */
-    uint64_t last_stride; /* one more than the number of the last index entry, or 0 */
+    uint64_t position;          /* position of the next record; page->head ends a transaction */
+    uint64_t revision;          /* revision of the last record */
+    struct wake_bits open_bits; /* those of the records whose transaction has not ended */
+    uint64_t last_stride;       /* one more than the number of the last index entry, or 0 */
 };
 
 /* Creates a memfd with one writable mapping. The seals keep other processes from making a second
@@ -129,6 +136,7 @@ int feed_wake_word_open(struct feed_writer *w, uint32_t user, struct feed_wake_w
             return r;
         }
         word->page = map;
+        word->page->has_group_sequence = true;
         word->user = user;
         word->next = w->words;
         word->link = &w->words;
@@ -146,17 +154,20 @@ int feed_wake_word_fd(const struct feed_wake_word *word)
     return word->fd;
 }
 
-static void signal_wake_word(struct feed_wake_word *word, uint32_t bits)
+static void signal_wake_word(struct feed_wake_word *word, struct wake_bits bits)
 {
     atomic_fetch_add_explicit(&word->page->sequence, 1, memory_order_release);
-    feed_futex_wake(&word->page->sequence, bits);
+    atomic_fetch_add_explicit(&word->page->group_sequence, 1, memory_order_release);
+    feed_futex_wake(&word->page->sequence, bits.kinds);
+    if (bits.groups)
+        feed_futex_wake(&word->page->group_sequence, bits.groups);
 }
 
 void feed_wake_word_close(struct feed_wake_word *word)
 {
     if (!word || --word->references > 0)
         return;
-    signal_wake_word(word, UINT32_MAX); /* the last wake-up on this word */
+    signal_wake_word(word, all_wake_bits); /* the last wake-up on this word */
     *word->link = word->next;
     if (word->next)
         word->next->link = word->link;
@@ -166,12 +177,12 @@ void feed_wake_word_close(struct feed_wake_word *word)
 }
 
 /* Wakes the readers. The caller has stored the change. */
-static void signal_all_wake_words(const struct feed_writer *w, uint32_t bits)
+static void signal_all_wake_words(const struct feed_writer *w, struct wake_bits bits)
 {
     for (struct feed_wake_word *word = w->words; word; word = word->next)
         signal_wake_word(word, bits);
     if (w->private_feed)
-        feed_signal_private(w->private_feed, bits);
+        feed_signal_private(w->private_feed, bits.kinds);
 }
 
 void feed_writer_destroy(struct feed_writer *w)
@@ -217,7 +228,8 @@ void feed_set_quorum(struct feed_writer *w, bool quorate)
     atomic_store_explicit(&w->page->quorum_lost, !quorate, memory_order_release);
     if (!quorate)
         atomic_fetch_add_explicit(&w->page->quorum_losses, 1, memory_order_release);
-    signal_all_wake_words(w, feed_bits_of_kind(CHANGE_QUORUM_STATE));
+    signal_all_wake_words(w,
+                          (struct wake_bits){feed_bits_of_kind(CHANGE_QUORUM_STATE), UINT32_MAX});
 }
 
 void feed_vouch(struct feed_writer *w, bool is_current)
@@ -296,13 +308,33 @@ static void ring_put_record(struct feed_writer *w, const void *record, size_t si
 /* The end of the records that the readers may see, and the wake bits of the new ones. */
 struct feed_end {
     uint64_t position, revision;
-    uint32_t bits;
+    struct wake_bits bits;
 };
 
 static void end_after_written(struct feed_writer *w, struct feed_end *end)
 {
-    *end = (struct feed_end){w->position, w->revision, end->bits | w->open_bits};
-    w->open_bits = 0;
+    end->position = w->position;
+    end->revision = w->revision;
+    end->bits.kinds |= w->open_bits.kinds;
+    end->bits.groups |= w->open_bits.groups;
+    w->open_bits = (struct wake_bits){};
+}
+
+/* Returns the bits of the groups that a change concerns, unless it ends a name. */
+static uint32_t group_bits_of_record(const void *record, size_t size)
+{
+    const unsigned kind = change_peek_kind(record);
+    if (kind == CHANGE_NONE || kind >= CHANGE_KIND_COUNT || kind == CHANGE_GROUP_ADDED ||
+        kind == CHANGE_RESOURCE_OWNER_GROUP)
+        return UINT32_MAX;
+    const enum object_type type = change_kind_info(kind)->object;
+    if (type == OBJECT_REGISTRY || kind == CHANGE_NODE_GROUP_GAINED ||
+        kind == CHANGE_NODE_GROUP_LOST)
+        return 0;
+    struct change c;
+    if ((type != OBJECT_GROUP && type != OBJECT_RESOURCE) || change_decode(record, size, &c) < 0)
+        return UINT32_MAX;
+    return feed_bits_of_group(type == OBJECT_GROUP ? c.object_id : c.parent_id);
 }
 
 /* Returns the end of the last whole transaction. The beginning of another one waits in the ring,
@@ -318,8 +350,10 @@ static struct feed_end ring_put_records(struct feed_writer *w, const uint8_t *re
         PRE(record_size > 0 && record_size <= size - at);
         PRE(change_peek_revision(record) == w->revision + 1);
         w->revision++;
-        w->open_bits |= feed_bits_of_kind(change_peek_kind(record));
-        if (change_ends_name(record, record_size))
+        const bool ends_name = change_ends_name(record, record_size);
+        w->open_bits.kinds |= feed_bits_of_kind(change_peek_kind(record));
+        w->open_bits.groups |= ends_name ? UINT32_MAX : group_bits_of_record(record, record_size);
+        if (ends_name)
             atomic_fetch_or_explicit(&w->page->name_marks[feed_mark_byte(w->revision)],
                                      feed_mark_bit(w->revision), memory_order_relaxed);
         ring_put_record(w, record, record_size);
@@ -331,14 +365,15 @@ static struct feed_end ring_put_records(struct feed_writer *w, const uint8_t *re
 
 static void move_feed_head(struct feed_writer *w, struct feed_end end)
 {
-    if (!end.bits)
+    if (!end.bits.kinds)
         return;
     /* The readers of a private feed wait without a limit. They must pass the changes that they
-     * skip before those overrun them, or they would report a loss. */
+     * skip before those overrun them, or they would report a loss. Those that wait for their
+     * groups would become stale. */
     const uint64_t head = atomic_load_explicit(&w->page->head, memory_order_relaxed);
     const uint64_t quarter = w->ring_size / 4;
-    if (w->private_feed && head / quarter != end.position / quarter)
-        end.bits = UINT32_MAX;
+    if (head / quarter != end.position / quarter)
+        end.bits = (struct wake_bits){w->private_feed ? UINT32_MAX : end.bits.kinds, UINT32_MAX};
     atomic_store_explicit(&w->page->head_revision, end.revision, memory_order_release);
     atomic_store_explicit(&w->page->head, end.position, memory_order_release);
     signal_all_wake_words(w, end.bits);

@@ -5,6 +5,8 @@
 
 #include "base/error.h"
 #include "lib/notify/turn.h"
+#include "port/filter.h"
+#include "port/selected.h"
 
 /* A state is read again after any change of its own objects, and after those changes of others that
  * its parts can show, such as a new name. A needless signal costs a read, and a missing one leaves
@@ -109,6 +111,19 @@ uint32_t alarm_wait(struct notify_port *alarm, DWORD milliseconds, struct alarm_
     }
     notify_port_unlock(alarm, true);
     return ERR_SUCCESS;
+}
+
+/* All foreign changes that count, and those that select other groups, wake every bit. */
+uint32_t alarm_group_bits_locked(const struct notify_port *alarm)
+{
+    constexpr size_t MANY_GROUPS = 64; /* they would have nearly all bits */
+    const struct selected *own = alarm->port->registrations[0]->selected;
+    if (!own || !own->groups || map_count(own->groups) > MANY_GROUPS)
+        return 0;
+    uint32_t bits = map_count(own->groups) == 0 ? feed_bits_of_group("") : 0;
+    for (struct map_entry *e = map_first(own->groups); e; e = map_next(own->groups, e))
+        bits |= feed_bits_of_group(e->key);
+    return bits;
 }
 
 void alarm_ask_again(struct notify_port *alarm)

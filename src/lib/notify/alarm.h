@@ -29,5 +29,7 @@ uint32_t alarm_wait(struct notify_port *alarm, DWORD milliseconds, struct alarm_
 void alarm_ask_again(struct notify_port *alarm);
 /* Returns whether the alarm is current in this turn now, whatever signals are unread. */
 bool alarm_is_current(struct notify_port *alarm, uint64_t turn);
+/* Returns the group_bits with which a thread may wait on a bound alarm: see feed/feed.h. */
+uint32_t alarm_group_bits_locked(const struct notify_port *alarm);
 
 #endif

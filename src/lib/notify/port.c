@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
+#include "lib/notify/alarm.h"
 #include "lib/notify/format.h"
 #include "lib/notify/states.h"
 #include "lib/notify/turn.h"
@@ -561,6 +562,8 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds,
         struct feed *feed = result == PORT_UNAVAILABLE || holds_event ? NULL : p->reader.feed;
         if (p->port)
             port_table_update(p->slot, p->port, p->inside);
+        if (p->is_alarm)
+            p->waiters.group_bits = alarm_group_bits_locked(p);
         int r =
             feed_wait_locked(&p->waiters, &p->lock, feed, ticket, p->port ? p->port->wake_bits : 0,
                              until_ns == INT64_MAX ? NULL : &until);

@@ -85,6 +85,59 @@ static void the_kernel_wakes_only_interested_waiters(void **)
     munmap((void *)counts, 4096);
 }
 
+/* The child waits without the limit of feed_wait_locked(), which would hide a missing wake-up. */
+static void a_waiter_for_a_group_sleeps_through_others(void **)
+{
+    static const struct {
+        enum change_kind kind;
+        const char *id, *parent;
+        bool wakes;
+    } all[] = {{CHANGE_GROUP_STATE, "theirs", "1", false},
+               {CHANGE_GROUP_STATE, "OURS", "1", true},
+               {CHANGE_RESOURCE_STATE, "ours", "theirs", false},
+               {CHANGE_RESOURCE_STATE, "r", "ours", true},
+               {CHANGE_REGISTRY_VALUE, "ours", "ours", false},
+               {CHANGE_NODE_GROUP_GAINED, "1", "", false},
+               {CHANGE_RESOURCE_OWNER_GROUP, "r", "theirs", true},
+               {CHANGE_GROUP_ADDED, "theirs", "1", true},
+               {CHANGE_GROUP_DELETED, "theirs", "1", true},
+               {CHANGE_NODE_STATE, "1", "", true}};
+    _Atomic uint32_t *count =
+        mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    assert_ptr_not_equal(count, MAP_FAILED);
+    const pid_t waiter = fork();
+    if (waiter == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGKILL);
+        for (struct feed *f = NULL; f || try_to_open(&f) == 0; atomic_fetch_add(count, 1))
+            syscall(SYS_futex, &f->wake->group_sequence, FUTEX_WAIT_BITSET, feed_ticket(f), NULL,
+                    NULL, feed_bits_of_group("ours"));
+        _exit(1);
+    }
+    uint32_t expected = 0;
+    for (size_t i = 0; i <= ARRAY_SIZE(all); i++) {
+        _cleanup_(buffer_fini) struct buffer record = {};
+        WAIT_WHILE(atomic_load(count) < expected);
+        await_in_futex(waiter);
+        assert_int_equal(atomic_load(count), expected);
+        if (i == ARRAY_SIZE(all))
+            break;
+        const struct change c = {.revision = i + 1,
+                                 .transaction = i + 1,
+                                 .kind = all[i].kind,
+                                 .last = true,
+                                 .object_id = all[i].id,
+                                 .parent_id = all[i].parent};
+        assert_int_equal(change_encode(&c, &record), 0);
+        feed_publish(writer, record.data, record.size);
+        expected += all[i].wakes;
+    }
+    feed_set_quorum(writer, false);
+    WAIT_WHILE(atomic_load(count) == expected);
+    kill(waiter, SIGKILL);
+    assert_int_equal(waitpid(waiter, NULL, 0), waiter);
+    munmap((void *)count, 4096);
+}
+
 static void every_kind_has_a_bit_and_none_is_local(void **)
 {
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
@@ -232,6 +285,7 @@ int main(void)
         FEED_TEST(a_wait_ends_at_its_deadline),
         FEED_TEST(a_long_wait_is_cut_before_its_deadline),
         FEED_TEST(the_kernel_wakes_only_interested_waiters),
+        FEED_TEST(a_waiter_for_a_group_sleeps_through_others),
         FEED_TEST(every_kind_has_a_bit_and_none_is_local),
         FEED_TEST(no_waiting_thread_misses_a_wake_up),
         FEED_TEST(a_thread_moved_to_another_futex_is_woken),
