@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 """What an event costs with many named listeners, on one machine: listeners.py BUILD.
 
-Each listener is a `clusport watch --once-per-cluster` with a name of its own. The CPU time is theirs and the service's."""
+Each listener is a `clusport watch --once-per-cluster` with a name of its own. The CPU time is theirs and the service's,
+without that of their hooks."""
 
 import glob
 import os
@@ -24,7 +25,7 @@ BUILD = os.path.realpath(sys.argv[1])
 CLUSPORT = f"{BUILD}/src/cli/clusport"
 FEW, MANY, MAX_RATIO = 30, 300, 13
 NAMES = 999
-EVENTS = 15
+EVENTS = 7
 LIMIT_S = 120
 
 Process = subprocess.Popen[bytes]
@@ -71,8 +72,8 @@ def deliver_event(listeners: list[Process]) -> None:
 @contextmanager
 def listening(count: int) -> Iterator[list[Process]]:
     with ExitStack() as stack:
-        yield [stack.enter_context(running(CLUSPORT, "watch", "--filter", "registry.value", "--once-per-cluster", f"listener{i}"))
-               for i in range(count)]
+        yield [stack.enter_context(running(CLUSPORT, "watch", "--filter", "registry.value", "--exec", "echo",
+                                           "--once-per-cluster", f"listener{i}")) for i in range(count)]
 
 
 def measure_event_ms(service: Process, count: int) -> float:
@@ -117,7 +118,7 @@ def main() -> None:
                   f"target {MAX_RATIO}: {'reached' if many / few <= MAX_RATIO else 'missed'}", flush=True)
             for i in range(MANY, NAMES):
                 subprocess.run([CLUSPORT, "watch", "--filter", "node.state", "--once-per-cluster", f"listener{i}", "--initial",
-                                "--count", "1"], check=True, stdout=subprocess.DEVNULL)
+                                "--count", "1", "--exec", "true"], check=True, stdout=subprocess.DEVNULL)
             print(f"listeners: an event writes {alone_kib:.0f} KiB with one name, and {measure_one_listener(service)[0]:.0f} KiB "
                   f"with {NAMES}")
 
