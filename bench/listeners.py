@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What an event costs with many named listeners, on one machine: listeners.py BUILD.
+"""What an event costs with many named listeners, on one machine: listeners.py BUILD [LISTENERS [NAMES]].
 
 Each listener is a `clusport watch --once-per-cluster` with a name of its own. The CPU time is theirs and the service's,
 without that of their hooks."""
@@ -23,9 +23,10 @@ from cost import read_cpu_us
 
 BUILD = os.path.realpath(sys.argv[1])
 CLUSPORT = f"{BUILD}/src/cli/clusport"
-FEW, MANY, MAX_RATIO = 30, 300, 13
-NAMES = 999
-EVENTS = 7
+MANY = int(sys.argv[2]) if len(sys.argv) > 2 else 300
+NAMES = int(sys.argv[3]) if len(sys.argv) > 3 else 1000
+FEW, MAX_RATIO = MANY // 10, 13
+EVENTS = 9
 LIMIT_S = 120
 
 Process = subprocess.Popen[bytes]
