@@ -218,17 +218,20 @@ static bool wake_listed_waiters(struct feed_waiters *w, uint32_t round)
     return any;
 }
 
-/* A thread that has not begun to wait yet misses a wake-up, and gets the next one. */
+/* A thread that has not begun to wait yet misses a wake-up, and gets the next one. The pauses grow,
+ * because each wake-up reaches other programs too, and so makes a busy machine busier. */
 #define WAKE_AGAIN_NS 1000000
+#define LAST_WAKE_AGAIN_NS 128000000
 
 void feed_wake_waiters(struct feed_waiters *w, pthread_mutex_t *lock)
 {
     uint32_t round = ++w->round;
 
     w->wakers++;
-    while (wake_listed_waiters(w, round)) {
-        const struct timespec until = clock_deadline(WAKE_AGAIN_NS);
-        wait_for_return(w, lock, &until);
+    for (int64_t pause_ns = WAKE_AGAIN_NS; wake_listed_waiters(w, round);) {
+        const struct timespec until = clock_deadline(pause_ns);
+        if (wait_for_return(w, lock, &until) < 0)
+            pause_ns = MIN(2 * pause_ns, (int64_t)LAST_WAKE_AGAIN_NS);
     }
     w->wakers--;
 }

@@ -128,8 +128,16 @@ uint32_t notify_event_get(struct notify_port *p, int *ret_fd, HANDLE *ret_handle
 
 /* ---- the event-fd thread ---- */
 
+/* Returns the first end of the port's lease or of a close's wait, or INT64_MAX. */
+static int64_t next_look_at_port_ns(const struct notify_port *p)
+{
+    const int64_t lease_end_ns = notify_lease_end_ns_locked(p);
+    return p->close_due_ns > clock_now_ns(CLOCK_MONOTONIC) ? MIN(lease_end_ns, p->close_due_ns)
+                                                           : lease_end_ns;
+}
+
 /* Updates the descriptors of all ports of a session, and returns the bits that the thread has to
- * wait for. *ret_until_ns is the first end of a lease or of a close's wait, or INT64_MAX. */
+ * wait for, and until when. */
 static uint32_t update_port_events(const struct notify_session *ns, int64_t *ret_until_ns)
 {
     uint32_t bits = 0;
@@ -138,10 +146,8 @@ static uint32_t update_port_events(const struct notify_session *ns, int64_t *ret
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (p->event && p->session == ns) {
-            const int64_t lease_end_ns = notify_lease_end_ns_locked(p);
-            *ret_until_ns = MIN(*ret_until_ns, lease_end_ns);
-            if (p->close_due_ns > clock_now_ns(CLOCK_MONOTONIC))
-                *ret_until_ns = MIN(*ret_until_ns, p->close_due_ns);
+            const int64_t look_ns = next_look_at_port_ns(p);
+            *ret_until_ns = MIN(*ret_until_ns, look_ns);
             if (!p->event->set)
                 notify_event_update_locked(p);
             bits |= p->port->wake_bits;
@@ -167,6 +173,11 @@ static void *notify_event_thread_main(void *argument)
         uint32_t bits = update_port_events(ns, &until_ns);
         const struct timespec until = timespec_from_ns(until_ns);
         pthread_mutex_lock(&t->lock);
+        t->feed = feed;
+        t->bits = bits;
+        t->until_ns = until_ns;
+        if (!feed_has_supply(feed)) /* a wait on the shared feed lasts at most a second */
+            t->until_ns = MIN(until_ns, clock_now_ns(CLOCK_MONOTONIC) + NS_PER_S);
         if (!t->stop && !t->look_again)
             feed_wait_locked(&t->waiters, &t->lock, feed, ticket, bits,
                              until_ns == INT64_MAX ? NULL : &until);
@@ -202,6 +213,21 @@ void notify_event_thread_look(struct notify_session *ns)
     t->look_again = true;
     feed_wake_waiters(&t->waiters, &t->lock);
     pthread_mutex_unlock(&t->lock);
+}
+
+/* All waiting programs of the user wake with the thread, and the port of a named reader changes
+ * with each event. */
+void notify_event_thread_follow_locked(const struct notify_port *p)
+{
+    struct notify_event_thread *t = &p->session->events;
+    const int64_t look_ns = next_look_at_port_ns(p);
+
+    pthread_mutex_lock(&t->lock);
+    const bool is_covered = t->waiters.list && t->feed == p->reader.feed &&
+                            !(p->port->wake_bits & ~t->bits) && t->until_ns <= look_ns;
+    pthread_mutex_unlock(&t->lock);
+    if (!is_covered)
+        notify_event_thread_look(p->session);
 }
 
 void notify_event_thread_stop(struct notify_session *ns)

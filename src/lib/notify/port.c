@@ -182,7 +182,7 @@ void notify_port_changed_locked(struct notify_port *p)
     if (p->event) {
         notify_event_update_locked(p);
         if (p->session)
-            notify_event_thread_look(p->session);
+            notify_event_thread_follow_locked(p);
     }
     if (p->port)
         port_table_update(p->slot, p->port, p->inside);

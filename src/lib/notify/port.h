@@ -237,6 +237,10 @@ struct notify_session {
         struct feed_waiters waiters;
         pthread_t id;
         bool runs, stop, look_again;
+        /* While it waits, these say for what, and when it looks again at the latest. */
+        const struct feed *feed;
+        uint32_t bits;
+        int64_t until_ns;
     } events;
 };
 
@@ -268,6 +272,9 @@ uint32_t notify_event_thread_start(struct notify_session *ns);
 /* Makes the thread check the ports again. Call it when a port has new wake bits or a different
  * feed. */
 void notify_event_thread_look(struct notify_session *ns);
+/* Does that only if the thread's present wait would miss something of this port, which is locked
+ * and has an updated descriptor. */
+void notify_event_thread_follow_locked(const struct notify_port *p);
 void notify_event_thread_stop(struct notify_session *ns); /* the caller holds no lock */
 
 static inline void notify_port_unrefp(struct notify_port **p)

@@ -175,17 +175,6 @@ static void look_at_port_locked(struct notify_port *p, int64_t now_ms)
     notify_port_position_locked(p, &t->turn.handled);
 }
 
-/* This happens for each event, so it must not wake a thread that waits on the feed, as that of the
- * descriptors does: all waiting programs of the user would wake with it. The threads that wait for
- * a held event do not wait there. */
-static void release_held_event_locked(struct notify_port *p)
-{
-    if (p->event)
-        notify_event_update_locked(p);
-    if (p->waiters.list)
-        feed_wake_waiters(&p->waiters, &p->lock);
-}
-
 /* Asks one question, and releases the lock in the meantime. */
 static void ask_for_turn_locked(struct notify_port *p, int64_t now_ms)
 {
@@ -221,10 +210,9 @@ static void ask_for_turn_locked(struct notify_port *p, int64_t now_ms)
         start_turn_locked(p);
     if (p->awaits_snapshot) /* after a failure the next question repeats this */
         notify_session_check_ports(p->session);
-    if (begins || was_held != is_turn_held_locked(p) || is_lasting_claim_error(a.error))
+    if (begins || was_held != is_turn_held_locked(p) || was_known != t->turn.is_work_known ||
+        is_lasting_claim_error(a.error))
         notify_port_changed_locked(p);
-    else if (was_known != t->turn.is_work_known)
-        release_held_event_locked(p);
 }
 
 /* The program may live on, and then nothing else ends its claim. Even its own next port would wait
