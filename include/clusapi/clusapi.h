@@ -471,8 +471,9 @@ CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterResource(HRESOURCE hResource);
  * with or ordered after the resource or such a group. */
 CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterResource(HRESOURCE hResource);
 /* Moves a resource into another group, together with all resources that dependencies tie to it.
- * ERROR_HOST_NODE_NOT_GROUP_OWNER (the groups have different owners), ERROR_ALREADY_EXISTS (it is
- * in that group), ERROR_GROUP_NOT_AVAILABLE. 3.1.4.2.26.
+ * ERROR_HOST_NODE_NOT_GROUP_OWNER (the groups have different owners, and one of these resources is
+ * not offline), ERROR_ALREADY_EXISTS (it is in that group), ERROR_GROUP_NOT_AVAILABLE. 3.1.4.2.26.
+ * Differs: Windows refuses different owners for offline resources too.
  * On Pacemaker their constraints and failures then count for the new group, so either group can
  * move. A new group that has not started or moved yet accepts resources from any node. */
 CLUSAPI_FUNCTION DWORD WINAPI ChangeClusterResourceGroup(HRESOURCE hResource, HGROUP hGroup);
