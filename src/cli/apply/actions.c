@@ -29,9 +29,10 @@ static bool is_played_restarted(const struct plan_object *r)
     return r->goes_down && r->comes_up;
 }
 
+/* A resource that is down comes up only after the restarts of the same request. */
 static bool is_played_unbroken(const struct plan_object *r)
 {
-    return is_played_up(r) && !r->goes_down;
+    return (r->is_up || r->is_early) && is_played_up(r) && !r->goes_down;
 }
 
 static void play_step(enum step_kind kind, struct plan_object *o)
@@ -40,7 +41,7 @@ static void play_step(enum step_kind kind, struct plan_object *o)
         o->goes_down = o->is_up || !o->group;
     if (kind == STEP_START || (kind == STEP_RECONFIGURE && o->retries))
         o->comes_up = true;
-    if (kind == STEP_RECONFIGURE && o->restarts_itself && is_played_up(o))
+    if (kind == STEP_RECONFIGURE && o->restarts_itself && o->is_up && is_played_up(o))
         o->goes_down = o->comes_up = true;
     PLAN_FOREACH (r, o->members)
         play_step(kind, r);

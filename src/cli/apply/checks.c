@@ -200,20 +200,28 @@ static bool can_preview_start(const struct plan_object *g)
     return !g->details && !g->follows_stopped;
 }
 
+static bool is_planned_disk(const struct plan_object *r)
+{
+    const char *type = r->wanted ? r->wanted->type : present_resource(r)->type;
+    return text_equal(type, "Physical Disk") || text_equal(type, "ocf:heartbeat:Filesystem");
+}
+
 static bool is_starting_disk(const struct plan_object *r)
 {
-    return r->starts && r->wanted && r->group && text_equal(r->wanted->type, "Physical Disk");
+    return r->starts && r->group && is_planned_disk(r);
 }
 
 /* Whether another user holds a disk does not depend on the group's changes, so its start can always
- * be previewed, unless the plan changes the disk itself, or may first mount one above it. */
+ * be previewed, unless the plan changes the disk itself, stops a disk that may be that user, or may
+ * first mount one above it. */
 static bool can_preview_disk_start(const struct plan *p, const struct plan_object *r)
 {
-    if (!is_starting_disk(r) || r->own.list || r->changes_owners || r->is_late ||
-        r->group->follows_stopped)
+    if (!is_starting_disk(r) || r->own.list || r->changes_owners || r->group->follows_stopped)
         return false;
     const char *own = find_listed_text(r->present->private_list, "Directory");
     PLAN_FOREACH (other, p->resources) {
+        if (other->stops && is_planned_disk(other))
+            return false;
         if (other == r || !is_starting_disk(other))
             continue;
         if (!other->present || other->own.list)
