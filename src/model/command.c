@@ -14,11 +14,17 @@
     {&(c).actor.node, &(c).actor.program, &(c).object_id, &(c).parent_id,                          \
      &(c).new_id,     &(c).name,          &(c).type_name, &(c).detail}
 
-/* On the wire, the creation of a resource with properties has a name of its own. */
-static const char *encoded_command_name(enum command_kind kind, size_t data_size)
+/* Some forms of a command have a name of their own on the wire, so that a leader which does not
+ * know the form refuses it. `c` gives the form. */
+static const char *encoded_command_name(enum command_kind kind, const struct model_command *c)
 {
-    return kind == COMMAND_CREATE_RESOURCE && data_size > 0 ? "create_resource_with_properties"
-                                                            : command_name(kind);
+    if (kind == COMMAND_CREATE_RESOURCE && c->size > 0)
+        return "create_resource_with_properties";
+    if (kind == COMMAND_ONLINE_GROUP && (c->number & ONLINE_ALONE))
+        return "online_group_alone";
+    if (kind == COMMAND_ONLINE_RESOURCE && (c->number & ONLINE_ALONE))
+        return "online_resource_alone";
+    return command_name(kind);
 }
 
 /* Appends a text with its NUL. The size 0 means NULL. */
@@ -35,7 +41,7 @@ int model_command_encode(const struct model_command *in, struct buffer *out)
     struct model_command c = *in;
     const char **const texts[] = TEXTS_OF(c);
     const size_t start = out->size;
-    command_put_text(out, encoded_command_name(c.kind, c.size));
+    command_put_text(out, encoded_command_name(c.kind, &c));
     buffer_append_u32(out, c.object_type);
     buffer_append_u32(out, c.number);
     buffer_append_u64(out, c.revision);
@@ -64,10 +70,10 @@ static const char *command_read_text(struct reader *r)
     return NULL;
 }
 
-static enum command_kind command_kind_of_name(const char *name, size_t data_size)
+static enum command_kind command_kind_of_name(const char *name, const struct model_command *c)
 {
     for (enum command_kind kind = COMMAND_NONE + 1; name && kind < COMMAND_KIND_COUNT; kind++)
-        if (strcmp(encoded_command_name(kind, data_size), name) == 0)
+        if (strcmp(encoded_command_name(kind, c), name) == 0)
             return kind;
     return COMMAND_NONE;
 }
@@ -88,7 +94,7 @@ int model_command_decode(const void *data, size_t size, struct model_command *re
         *texts[i] = command_read_text(&r);
     c.size = reader_u32(&r);
     c.data = c.size > 0 ? reader_bytes(&r, c.size) : NULL;
-    c.kind = command_kind_of_name(name, c.size);
+    c.kind = command_kind_of_name(name, &c);
     if (r.failed || reader_left(&r) > 0 || c.kind == COMMAND_NONE ||
         c.object_type > OBJECT_QUORUM || c.actor.reason >= REASON_COUNT)
         return -EBADMSG;

@@ -107,6 +107,15 @@ uint32_t request_add_warning(struct request *r, const char *warning)
     return all ? request_set_text(r, all, &r->warning) : ERR_NOT_ENOUGH_MEMORY;
 }
 
+uint32_t request_explain_older_leader(struct request *r, uint32_t result)
+{
+    const char *reason = rpc_call_reason(r->call);
+    if (result != ERR_INVALID_PARAMETER || (reason && *reason))
+        return result;
+    request_explain(r, "the leading node runs an older release; finish the upgrade first");
+    return ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
+}
+
 bool request_copy_command(const struct request *r, const struct model_command *in,
                           struct model_command *ret)
 {

@@ -20,6 +20,8 @@ void request_note_store(struct model *m, const struct model_command *in, const j
     brief.size = 0;
     if (brief.kind == COMMAND_CREATE_OBJECTS) /* it ends alike, and release 1.9 knows this kind */
         brief.kind = COMMAND_CREATE_RESOURCE;
+    if (brief.kind == COMMAND_ONLINE_GROUP || brief.kind == COMMAND_ONLINE_RESOURCE)
+        brief.number = 0; /* the intent names what starts, and release 1.9 lacks ONLINE_ALONE */
     if (!key || model_command_encode(&brief, &encoded) < 0 ||
         base64_append(&text, encoded.data, encoded.size) < 0) {
         model_fail(m);

@@ -107,10 +107,25 @@ static uint32_t expand_state_change(struct expanded_change *c, enum command_kind
     command->parent_id = others->count > 0 ? others->items[0] : NULL;
     if (kind == COMMAND_PAUSE_NODE)
         command->number = NODE_DRAIN_ALL;
-    if (command_is_online(command) && (c->flags & ASKED_NO_OTHER_GROUPS))
-        command->number = ONLINE_ALONE;
     const bool is_own_target = command->parent_id && strcmp(command->parent_id, c->object->id) == 0;
     return others->count > 1 || is_own_target ? ERR_INVALID_PARAMETER : ERR_SUCCESS;
+}
+
+/* An older leader can make the usual online, which is the same for a group that follows none. */
+static uint32_t expand_online(struct expanded_change *c, enum command_kind kind)
+{
+    _cleanup_(start_order_fini) struct start_order before = {};
+    const struct model *m = request_model(c->request);
+    const uint32_t code = expand_state_change(c, kind);
+    if (code || !(c->flags & ASKED_NO_OTHER_GROUPS))
+        return code;
+    if (start_order_closure(m, command_find_started_group(m, c->commands), &before) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (before.groups.count > 0) {
+        c->commands->number = ONLINE_ALONE;
+        c->request->finish = request_explain_older_leader;
+    }
+    return ERR_SUCCESS;
 }
 
 static uint32_t delete_stopped_resource(struct request *r, uint32_t result)
@@ -185,8 +200,8 @@ static const struct {
     {OF_PAUSE, OBJECT_NODE, COMMAND_PAUSE_NODE, expand_plain_change},
     {OF_RESUME, OBJECT_NODE, COMMAND_RESUME_NODE, expand_plain_change},
     {OF_EVICT, OBJECT_NODE, COMMAND_EVICT_NODE, expand_plain_change},
-    {OF_ONLINE, OBJECT_GROUP, COMMAND_ONLINE_GROUP, expand_state_change},
-    {OF_ONLINE, OBJECT_RESOURCE, COMMAND_ONLINE_RESOURCE, expand_state_change},
+    {OF_ONLINE, OBJECT_GROUP, COMMAND_ONLINE_GROUP, expand_online},
+    {OF_ONLINE, OBJECT_RESOURCE, COMMAND_ONLINE_RESOURCE, expand_online},
     {OF_OFFLINE, OBJECT_GROUP, COMMAND_OFFLINE_GROUP, expand_plain_change},
     {OF_OFFLINE, OBJECT_RESOURCE, COMMAND_OFFLINE_RESOURCE, expand_plain_change},
     {OF_MOVE, OBJECT_GROUP, COMMAND_MOVE_GROUP, expand_state_change},

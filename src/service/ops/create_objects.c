@@ -289,17 +289,6 @@ static uint32_t make_creation_command(struct request *r, const struct new_object
     return code;
 }
 
-/* This is how a leader answers a command that it does not know. All refusals of a part have a
- * reason. */
-static uint32_t explain_older_leader(struct request *r, uint32_t result)
-{
-    const char *reason = rpc_call_reason(r->call);
-    if (result != ERR_INVALID_PARAMETER || (reason && *reason))
-        return result;
-    request_explain(r, "the leading node runs an older release; finish the upgrade first");
-    return ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
-}
-
 PRIVATE_OPERATION(CreateObjects)
 {
     _cleanup_(part_warnings_fini) struct part_warnings warnings = {};
@@ -319,6 +308,6 @@ PRIVATE_OPERATION(CreateObjects)
         return code ? code : ERR_INVALID_DATA;
     _cleanup_free_ char *warning = part_warnings_join(&warnings);
     code = warning ? request_add_warning(r, warning) : ERR_SUCCESS;
-    r->finish = explain_older_leader;
+    r->finish = request_explain_older_leader;
     return code ? code : make_creation_command(r, all, a->count, command);
 }
