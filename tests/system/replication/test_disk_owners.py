@@ -24,6 +24,7 @@ from scripted_adapter import PacemakerTest, group, guid, resource
 GET_DISK_INFO, GET_AVAILABLE_DISKS = 0x01000191, 0x02000195
 NOT_READY, SHARING_VIOLATION, RESOURCE_NOT_ONLINE, NODE_NOT_READY = 21, 32, 5004, 5072
 IGNORE_RESOURCE_STATUS = 1
+CHANGE = {"fake": "2"}
 
 os.environ["LD_LIBRARY_PATH"] = os.path.join(BUILD, "src/lib")
 os.environ["PATH"] += ":/usr/sbin:/sbin"
@@ -98,10 +99,10 @@ class Owners(ClusterTest):
         self.addCleanup(subprocess.run, ["umount", folder], check=True)
         return folder
 
-    def start(self, *resources, to="node1", staying=()):
+    def start(self, *resources, to="node1", staying=(), **marks):
         """Each preview says that all resources go to the node `to`, except those in `staying`."""
-        actions = [{"action": "start", "resource": r["name"], "to": to} for r in resources
-                   if r["name"] not in staying]
+        actions = [{"action": "start", "resource": r["name"], "to": to, **marks}
+                   for r in resources if r["name"] not in staying]
         for node in self.nodes:
             node.prefix = ["unshare", "--mount", "sh", "-c",
                            f'mount --bind {node.folder}/dev "$0" && exec "$@"', self.own]
@@ -259,6 +260,8 @@ class Owners(ClusterTest):
         self.start_with_rescues(staying=("bad", "held"))
         self.granted("resource set mate fake=1", "resource set base fake=1")
         self.refused("resource set vol fake=1", reason="node2 has mounted it outside")
+        for name, code in ("base", 0), ("vol", SHARING_VIOLATION):
+            self.assertEqual(self.reconfigure(mate=CHANGE, **{name: CHANGE}), code, name)
         for name, code in (("mate", 0), ("base", 0),
                            ("bad", SHARING_VIOLATION), ("vol", SHARING_VIOLATION)):
             self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
@@ -434,6 +437,27 @@ class Owners(ClusterTest):
                      reason=f"cat ({writer.pid}) has the device open for writing on node1")
         self.network.later(1, writer.kill)
         self.granted("node pause node1 --drain")
+
+    def start_with_writer(self, **previews):
+        """The disk "a" depends on "link", and could not start again."""
+        device = self.create()
+        self.mount(device)
+        name = self.name("busy", device, self.attach(self.image))
+        self.start({**disk("a", name, "1", owners="12"), "agent": "ocf:clusport:physical-disk",
+                    "depends": [guid("link")]},
+                   service("link", "Ga", "1"), service("far", "Gfar", "1"), **previews)
+        with open(device, "r+b") as opened:
+            self.enterContext(subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=opened))
+
+    def test_new_parameters_restart_a_disk_beside_a_writer(self):
+        self.start_with_writer()
+        self.refused("resource set link fake=1 --dry-run", reason="has the device open for writing")
+        self.assertEqual([self.reconfigure(link=CHANGE), self.reconfigure(far=CHANGE)],
+                         [SHARING_VIOLATION, 0])
+
+    def test_constraint_restarts_a_disk_beside_a_writer(self):
+        self.start_with_writer(action="restart", unasked=True)
+        self.assertEqual(self.reconfigure(far=CHANGE), SHARING_VIOLATION)
 
     def test_ignored_writers(self):
         mounted, idle = self.create(), self.create()
