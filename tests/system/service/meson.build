@@ -15,3 +15,5 @@ test('service-sick_disks', files('test_sick_disks.py'), args: meson.project_buil
 # The history checker takes all services at one socket for the same cluster.
 test('service-forgotten_engine', files('test_forgotten_engine.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group], env: ['CLUSPORT_UNCHECKED=1'], suite: 'plain', timeout: 120)
+test('service-requests', files('test_requests.py'), args: meson.project_build_root(),
+  depends: [clusapi_lib, clusport, clusportd, lone_group], suite: 'plain', timeout: 120)
