@@ -2,6 +2,7 @@
 #include "pacemaker-adapter/cib/parking_ban.h"
 
 #include <glib.h>
+#include <string.h>
 
 /* The pause of a node named "probes-1" has the same prefix, but allows probes. */
 bool cib_is_parking_twin(const xmlNode *constraint)
@@ -21,4 +22,37 @@ char *cib_pattern_of_id(const char *id)
             g_string_append_c(pattern, *id);
     }
     return g_string_free(g_string_append_c(pattern, '$'), FALSE);
+}
+
+/* Returns the next character of the id in a pattern, and moves behind it. Returns 0 at any other
+ * part of a pattern. */
+static char take_pattern_character(const char **at)
+{
+    const char c = **at;
+    if (g_ascii_isalnum(c) || c == '-' || c == '_') {
+        (*at)++;
+        return c;
+    }
+    if (strncmp(*at, "[.]", strlen("[.]")) != 0)
+        return 0;
+    *at += strlen("[.]");
+    return '.';
+}
+
+bool cib_is_pattern_of_one_id(const char *pattern)
+{
+    if (*pattern++ != '^')
+        return false;
+    while (take_pattern_character(&pattern))
+        ;
+    return strcmp(pattern, "$") == 0;
+}
+
+bool cib_pattern_names_id(const char *pattern, const char *id)
+{
+    pattern++;
+    for (char c; (c = take_pattern_character(&pattern)); id++)
+        if (c != *id)
+            return false;
+    return !*id;
 }

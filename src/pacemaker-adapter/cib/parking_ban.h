@@ -17,5 +17,8 @@
 bool cib_is_parking_twin(const xmlNode *constraint);
 /* Returns the rsc-pattern that matches only this id, for g_free(). */
 char *cib_pattern_of_id(const char *id);
+/* These recognize and match such a pattern, which is far faster than a regular expression. */
+bool cib_is_pattern_of_one_id(const char *pattern);
+bool cib_pattern_names_id(const char *pattern, const char *id);
 
 #endif

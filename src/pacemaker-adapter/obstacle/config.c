@@ -3,6 +3,7 @@
 
 #include "pacemaker-adapter/cib/internal.h"
 #include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
 /* Reads options as the state does, and finds the resources that a constraint names. */
@@ -160,6 +161,8 @@ static bool means_resource(const struct obstacle_search *s, const char *name)
 static bool matches_pattern(const char *id, const char *pattern)
 {
     regex_t compiled;
+    if (id && cib_is_pattern_of_one_id(pattern)) /* each parked resource has such a pattern */
+        return cib_pattern_names_id(pattern, id);
     if (!id || regcomp(&compiled, pattern + (*pattern == '!'), REG_EXTENDED | REG_NOSUB) != 0)
         return false;
     const bool found = regexec(&compiled, id, 0, NULL, 0) == 0;
