@@ -71,9 +71,27 @@ static void plan_next_of_series(struct series *s, const json_t *request,
     cib_draft_apply(s->draft, &p.edit);
 }
 
+/* Pacemaker's library needs n * n / 2 steps to add the n-th constraint of a patch, and neither the
+ * fencer nor any adapter does anything else meanwhile. This many take about half a second. */
+constexpr double MAX_PATCH_STEPS = 2e8;
+constexpr int CONSTRAINTS_OF_NEW_RESOURCE = 4;
+
+static bool would_stall_pacemaker(const struct plan *p, const json_t *requests)
+{
+    const double before = (double)xmlChildElementCount((xmlNode *)plan_constraints(p));
+    double after = before;
+    for (size_t i = 0; i < json_array_size(requests); i++)
+        after +=
+            json_object_get(json_array_get(requests, i), "agent") ? CONSTRAINTS_OF_NEW_RESOURCE : 1;
+    return (after * after * after - before * before * before) / 6 > MAX_PATCH_STEPS;
+}
+
 void plan_series(struct plan *p, void (*plan_one)(struct plan *p, json_t *in))
 {
     const json_t *requests = json_object_get(p->in, "of");
+    if (would_stall_pacemaker(p, requests))
+        cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_QUOTA,
+                        "so many objects at once would hold up Pacemaker; create fewer at a time");
     if (p->edit.code)
         return;
     struct series s = {.whole = p,
