@@ -478,10 +478,10 @@ void plan_set_dependencies(struct plan *p)
         set_order(p, order, on, id);
     }
     CIB_FOREACH (old, plan_constraints(p), NULL) {
-        const char *first = cib_attribute(old, "first");
-        const char *other = plan_anchor_of(p, cib_resource_xml(&p->edit, first));
-        bool is_single = cib_is(old, "rsc_order") && cib_has(old, "then", id) && other &&
-                         strcmp(other, group) == 0 && !json_object_get(stay, first);
+        const char *first = cib_has(old, "then", id) ? cib_attribute(old, "first") : NULL;
+        const char *other = first ? plan_anchor_of(p, cib_resource_xml(&p->edit, first)) : NULL;
+        bool is_single = cib_is(old, "rsc_order") && other && strcmp(other, group) == 0 &&
+                         !json_object_get(stay, first);
         if (is_single || is_choice_of(old, id))
             cib_edit_remove(&p->edit, old);
     }
