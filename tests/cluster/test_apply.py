@@ -6,6 +6,7 @@ import os
 import re
 
 from applying import GROUP, ONLINE, Commits, depend
+from files import write
 from harness import need, until
 from nodes import FOLDER, NODES, Nodes, lab, main
 
@@ -56,6 +57,22 @@ class Apply(Commits, Nodes):
         before = self.epoch()
         self.assertRegex(self.apply(0, lines), "not on node3.*\n.*on-fail=block.*\nnothing else differs")
         self.assertEqual(self.epoch(), before)
+
+    def test_a_restart_that_pacemaker_holds_up_is_a_difference(self):
+        gate = f"{self.folder}/gate"
+        self.apply(0, [GROUP, self.app("server"), ONLINE])
+        self.take_starts()
+        self.addCleanup(self.apply, 0, ["clusport group delete slow --recursive"], "--prune")
+        self.addCleanup(write, gate, "")
+        self.spawn_apply(["clusport group create slow", "clusport group online slow",
+                          self.app("late", 1, f"'CheckCommand=test -e {gate}'", "slow")])
+        until(self.take_starts)
+        self.command("resource", "set", "server", f"CommandLine={self.program} server 2")
+        lines = [GROUP, self.app("server", 2)]
+        self.assertIn("running with earlier properties: server", self.apply(3, lines, "--dry-run"))
+        write(gate, "")
+        self.apply(0, lines)
+        self.assertEqual(self.take_starts(), ["server 2"])
 
     def test_an_offline_resource_moves_to_a_group_on_another_node(self):
         def site(group):

@@ -213,6 +213,14 @@ class Commits(Applying):
         self.apply(0, site(2, 2), "--prune")
         until(lambda: read(f"{self.folder}/starts").splitlines() == ["db 2", "server 2"])
 
+    def test_a_start_takes_no_other_group_along(self):
+        self.addCleanup(self.apply, 0, ["clusport group delete base --recursive"], "--prune")
+        lines = ["clusport group create base", self.app("db", group="base"), self.app("migration", group="base"),
+                 "clusport resource offline migration", GROUP, self.app("server"), "clusport group depend web base", ONLINE]
+        self.change(lines, ["db 1", "server 1"])
+        self.change([*lines, self.app("new")], ["new 1"])
+        self.assertEqual(self.states("migration"), ["Offline"])
+
     def test_a_rename_interrupts_nothing(self):
         def renamed(name, old, group):
             return self.app(old, group=group).replace(f" {old} ", f" {name} ", 1)

@@ -173,7 +173,8 @@ int request_parameters(const struct applying *a, struct plan_list resources)
  * only start them along, with all their resources. */
 static DWORD send_planned_start(const struct plan_object *o, const struct cli_object *open)
 {
-    const DWORD r = ERR_CLUSTER_INCOMPATIBLE_VERSIONS;
+    const CLUSPORT_CHANGE start = {sizeof(start), ClusportChangeOnline};
+    const DWORD r = ClusportRequest(open->handle, &start, CLUSPORT_NO_OTHER_GROUPS, NULL);
     if (r != ERR_CLUSTER_INCOMPATIBLE_VERSIONS || (o->group ? o->group : o)->follows_stopped)
         return r;
     return o->group ? OnlineClusterResource(open->resource) : OnlineClusterGroup(open->group, NULL);

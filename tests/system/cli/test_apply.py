@@ -206,7 +206,7 @@ class Files(Machine):
         self.change(lines, ["db 1", "server 1"])
         self.do("group offline base --wait")
         self.apply(0, lines, "--dry-run")
-        self.change([GROUP, self.app("server"), self.app("new"), *base], ["new 1"])
+        self.change([*lines, self.app("new")], ["new 1"])
         self.change([GROUP, self.app("server"), self.app("new"), *base, "clusport group depend base web"], [])
         self.assertEqual([self.field("group", "base", key) for key in ("state", "starts_after")], ["Offline", ["web"]])
 
