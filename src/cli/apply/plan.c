@@ -88,9 +88,11 @@ static void choose_renames(struct plan *p, enum cli_object_type kind, struct map
             put_plan_name(lines, p->wanted->renames[i].old_name, p->wanted->renames[i].new_name);
     for (struct map_entry *e = map_first(now); e; e = map_next(now, e)) {
         const char *name = e->key;
+        bool is_taken = false;
         for (const char *new; (new = map_get(lines, name)) && strcmp(new, name) != 0; name = new)
-            if (!text_equal(new, e->key) && (map_get(now, new) || map_get(after, new)))
-                break;
+            is_taken |= !text_equal(new, e->key) && (map_get(now, new) || map_get(after, new));
+        if (is_taken)
+            name = e->key;
         if (name != e->key)
             put_plan_name(p->new_names[kind == CLI_GROUP], e->key, name);
         put_plan_name(after, name, e->value);

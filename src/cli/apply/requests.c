@@ -126,7 +126,7 @@ int request_dependencies(const struct applying *a, const struct plan_object *r,
                                  ERROR_SUCCESS, "change the dependencies of", r);
 }
 
-int request_creations(const struct applying *a, struct plan_list objects)
+static int request_single_creations(const struct applying *a, struct plan_list objects)
 {
     PLAN_FOREACH (o, objects) {
         int exit_code = request_creation(a, o);
@@ -138,6 +138,61 @@ int request_creations(const struct applying *a, struct plan_list objects)
             return exit_code;
     }
     return 0;
+}
+
+static CLUSPORT_NEW_OBJECT describe_new_object(const struct plan_object *o)
+{
+    const size_t owner_count = o->changes_owners ? o->owners.count : 0;
+    LPCWSTR *owners = or_exit(calloc(owner_count + 1, sizeof(*owners)));
+    for (size_t i = 0; i < owner_count; i++)
+        owners[i] = wide_from_text(o->owners.items[i]);
+    _cleanup_free_ char *links = o->group && o->link_count > 0 ? plan_expression(o, NULL) : NULL;
+    return (CLUSPORT_NEW_OBJECT){.lpszName = wide_from_text(o->name),
+                                 .lpszGroup = wide_from_text(o->group ? o->group->name : NULL),
+                                 .lpszType = wide_from_text(o->wanted->type),
+                                 .lpCommon = o->common.list,
+                                 .cbCommon = o->common.list_size,
+                                 .lpPrivate = o->own.list,
+                                 .cbPrivate = o->own.list_size,
+                                 .lpszDependencies = wide_from_text(links),
+                                 .plpszOwners = owners,
+                                 .cOwners = (DWORD)owner_count};
+}
+
+static void free_new_object(const CLUSPORT_NEW_OBJECT *o)
+{
+    for (size_t i = 0; i < o->cOwners; i++)
+        free((void *)o->plpszOwners[i]);
+    free((void *)o->plpszOwners);
+    free((void *)o->lpszName);
+    free((void *)o->lpszGroup);
+    free((void *)o->lpszType);
+    free((void *)o->lpszDependencies);
+}
+
+/* On Pacemaker this is one write. It creates all or none, so single requests follow a refusal. They
+ * skip what another run has created, work with release 1.9, and name the object that is refused. */
+static int request_joint_creation(const struct applying *a, struct plan_list objects)
+{
+    _cleanup_free_ CLUSPORT_NEW_OBJECT *all = or_exit(calloc(objects.count, sizeof(*all)));
+    for (size_t i = 0; i < objects.count; i++)
+        all[i] = describe_new_object(objects.items[i]);
+    const DWORD r = ClusportCreateObjects(a->cli->cluster, all, (DWORD)objects.count);
+    for (size_t i = 0; i < objects.count; i++)
+        free_new_object(&all[i]);
+    if (r != ERROR_SUCCESS && r != ERROR_TIMEOUT)
+        return request_single_creations(a, objects);
+    return judge_applied_request(a, r, ERROR_SUCCESS, "create the new objects", NULL);
+}
+
+int request_creations(const struct applying *a, struct plan_list objects)
+{
+    int exit_code = 0;
+    for (size_t i = 0; i < objects.count && exit_code == 0; i += CLUSPORT_MAX_NEW_OBJECTS) {
+        const size_t count = MIN(objects.count - i, (size_t)CLUSPORT_MAX_NEW_OBJECTS);
+        exit_code = request_joint_creation(a, (struct plan_list){objects.items + i, count});
+    }
+    return exit_code;
 }
 
 int request_order(const struct applying *a, const struct plan_object *g,

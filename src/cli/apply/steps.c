@@ -44,6 +44,11 @@ size_t plan_run_end(const struct plan *p, size_t first)
 
 /* ---- steps that leave running resources alone ---- */
 
+static bool needs_rename(const struct plan_object *o)
+{
+    return is_renamed(o) && (o->wanted || o->is_pruned);
+}
+
 static bool is_new_object(const struct plan_object *o)
 {
     return !o->present;
@@ -294,7 +299,7 @@ static void add_waits_and_deletions(struct plan *p, struct plan_list to_stop)
 void plan_make_steps(struct plan *p)
 {
     struct plan_list last_stops = {};
-    add_steps_for_all(p, STEP_RENAME, is_renamed);
+    add_steps_for_all(p, STEP_RENAME, needs_rename);
     add_steps_for_all(p, STEP_CREATE, is_new_object);
     add_steps_for_all(p, STEP_SET, has_new_settings);
     add_order_steps(p);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/error.h"
 #include "cli/apply/actions.h"
 #include "cli/apply/carry_out.h"
 #include "cli/apply/checks.h"
@@ -53,6 +54,25 @@ static int refuse_files_of_other_cluster(const struct plan *p)
     return 0;
 }
 
+/* A leader of release 1.9 would start all of the earlier groups. No group can have an empty name,
+ * so this creation changes nothing, and only tells whether the leader knows today's requests. */
+static int refuse_starts_under_old_leader(const struct plan *p)
+{
+    for (const struct step *s = p->steps; s && s < p->steps + p->step_count; s++) {
+        const struct plan_object *g = s->o && s->o->group ? s->o->group : s->o;
+        if (s->kind != STEP_START || !g->follows_stopped)
+            continue;
+        if (ClusportCreateObjects(p->cli->cluster, &(CLUSPORT_NEW_OBJECT){L""}, 1) !=
+            ERR_CLUSTER_INCOMPATIBLE_VERSIONS)
+            return 0;
+        return cli_fail(p->cli, 0,
+                        "with a node of release 1.9, a start in group '%s' would also start what "
+                        "is stopped in the groups before it; finish the upgrade first",
+                        g->name);
+    }
+    return 0;
+}
+
 static int refuse_interruptions(struct cli *cli, const json_t *plan)
 {
     json_auto_t *all = or_exit(json_array());
@@ -84,7 +104,8 @@ static int make_checked_plan(struct plan *p)
         return exit_code;
     plan_restarts(p);
     plan_make_steps(p);
-    return plan_derive_actions(p);
+    exit_code = plan_derive_actions(p);
+    return exit_code ? exit_code : refuse_starts_under_old_leader(p);
 }
 
 static void report_undeleted_objects(const struct plan *p, json_t *plan)

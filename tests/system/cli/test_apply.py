@@ -3,11 +3,12 @@
 """`clusport apply` on one machine: what both engines do, and how it reads files and refuses mistakes."""
 
 import os
+import signal
 
 from applying import GROUP, ONLINE, PROMPTLY, Applying, Commits, depend
 from commands import DUMMY, CliTest, run_shell
-from files import write, write_script
-from harness import LIMIT, main
+from files import read, write, write_script
+from harness import LIMIT, main, until
 
 SECRET = "hunter2"
 
@@ -241,6 +242,45 @@ class Files(Machine):
         self.assertIn("has no *.sh file", self.refused(2, "apply", self.folder))
         self.assertIn("at most 16384 objects", self.apply(1, [f"clusport group create g{i}" for i in range(17000)]))
         self.assertIn("at most 4096", self.apply(2, [GROUP, "clusport group set web --unchecked" + " a=1" * 5000]))
+
+
+class Pruning(Machine):
+    def test_a_waiting_run_deletes_nothing_after_a_revert(self):
+        good = [GROUP, self.app("server", more="CheckCommand=true"), self.app("worker"), ONLINE]
+        self.apply(0, good)
+        self.take_starts()
+        waiting = self.spawn_apply([GROUP, self.app("server", 2, f"'CheckCommand=test -e {self.folder}/ready'")], "--prune", *PROMPTLY)
+        until(lambda: "server 2" in read(f"{self.folder}/starts"))
+        self.addCleanup(os.remove, f"{self.folder}/ready")
+        waiting.send_signal(signal.SIGSTOP)
+        write(f"{self.folder}/ready", "")
+        self.apply(0, good, "--prune")
+        waiting.send_signal(signal.SIGCONT)
+        self.assertIn("not deleted: resource 'worker'", waiting.communicate(timeout=3 * LIMIT)[0])
+        self.assertEqual((waiting.returncode, self.states("server", "worker")), (3, ["Online", "Online"]))
+
+    def test_a_failing_group_holds_up_no_other(self):
+        other = ["clusport group create other", "clusport group online other", self.app("stays", group="other")]
+        self.addCleanup(self.apply, 0, ["clusport group delete other --recursive"], "--prune")
+        lines = [GROUP, self.app("server", "broken", "RestartAction=0 CheckCommand=false"), ONLINE, *other]
+        self.apply(3, [*lines, self.app("old"), self.app("retired", group="other")])
+        self.assertEqual([o["name"] for o in self.plan(3, lines, "--prune")["not_deleted"]], ["old"])
+        self.assertEqual(self.field("group", "other", "resources"), ["stays"])
+
+    def test_a_scope_owns_the_groups_with_such_names(self):
+        self.apply(0, [GROUP, self.app("server"), ONLINE, "clusport group create WEB-old", "clusport group online WEB-old",
+                       self.app("old", group="WEB-old"), "clusport group create other"])
+        self.addCleanup(self.command, "group", "delete", "other")
+        lines = [GROUP, self.app("server")]
+        self.apply(0, lines, "--dry-run", "--prune")
+        self.assertIn("left over: group 'WEB-old'", self.apply(3, lines, "--dry-run", "--scope", "web*"))
+        self.assertIn("'web' is outside the scope", self.apply(1, lines, "--prune", "--scope", "web-*"))
+        self.assertIn("no line creates it", self.apply(1, [*lines, "clusport group depend web WEB-old"], "--scope", "web*"))
+        self.change(lines, [], "--prune", "--scope", "web*")
+        self.assertEqual([(c["kind"], c["name"]) for c in self.plan(3, [], "--dry-run", "--prune", "--scope", "*")["changes"]
+                          if c["kind"] == "group" and c["name"] in ("Cluster Group", "other")], [("group", "other")])
+        self.change([], [], "--prune", "--scope", "web")
+        self.assertEqual([self.attempt_command("group", "show", name).returncode for name in ("web", "WEB-old", "other")], [1, 1, 0])
 
 
 class Addresses(Machine):
