@@ -19,6 +19,14 @@
 #define STOCK_LIBRARIES "/usr/lib/ocf/lib/heartbeat/*"
 #define VARIABLE_PREFIX "OCF_RESKEY_"
 
+/* A compiled agent has its metadata among NULs. Each change of a parameter reads its agent, so the
+ * loop has a form that the compiler vectorizes. */
+static void replace_nuls(uint8_t *data, size_t size)
+{
+    for (size_t i = 0; i < size; i++)
+        data[i] = data[i] ? data[i] : '\n';
+}
+
 /* Appends the file to the text. */
 static int read_agent_file(const char *path, struct buffer *ret)
 {
@@ -33,9 +41,7 @@ static int read_agent_file(const char *path, struct buffer *ret)
     }
     if (n < 0)
         return -errno;
-    for (size_t i = 0; i < ret->size; i++) /* a compiled agent has its metadata among NULs */
-        if (ret->data[i] == '\0')
-            ret->data[i] = '\n';
+    replace_nuls(ret->data, ret->size);
     return buffer_append(ret, "", 1);
 }
 
