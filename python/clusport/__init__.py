@@ -14,9 +14,16 @@
     with clusport.Cluster() as cluster:
         cluster.groups["web"].online(wait=True, timeout=30)
 
-Any thread may call any function. A failure raises clusport.Error with the reason. After fork() the child must open
-the cluster and its watches again; those of the parent continue undisturbed.
-A NUL in a string raises ValueError.
+A request that can start or stop something takes two more arguments:
+
+    dry_run=True  changes nothing. It returns a tuple of Effect, or raises the Error with which the
+                  request would be refused
+    safe=True     refuses the request if it has a side effect, such as the stop of a resource that
+                  it does not name, or if that cannot be predicted. It returns the effects too
+
+Any thread may call any function. A failure raises clusport.Error with the reason. A NUL in a string
+raises ValueError. After fork() the child must open the cluster and its watches again; those of the
+parent continue undisturbed.
 """
 
 from . import _events, _words
@@ -30,14 +37,15 @@ from ._position import Position
 from ._problems import Affected, Condition, Problem
 from ._reading import Info, Selected
 from ._reconcile import ClusterState, ObjectState
+from ._requests import Effect
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
-__all__ = ["Affected", "AsyncWatch", "Cluster", "ClusterState", "Condition", "Error", "Event",
-           "Failure", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident",
-           "Info", "Lab", "Node", "NotFound", "ObjectState", "Obstacle", "Outage", "Position",
-           "Problem", "Resource", "Selected", "Status", "Step", "Timeout", "Value", "Watch",
-           "kinds", "reconcile", "reconcile_async", "watch", "watch_async"]
+__all__ = ["Affected", "AsyncWatch", "Cluster", "ClusterState", "Condition", "Effect", "Error",
+           "Event", "Failure", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth",
+           "Incident", "Info", "Lab", "Node", "NotFound", "ObjectState", "Obstacle", "Outage",
+           "Position", "Problem", "Resource", "Selected", "Status", "Step", "Timeout", "Value",
+           "Watch", "kinds", "reconcile", "reconcile_async", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new
 Kind = _words.Kind  # the type of Event.kind

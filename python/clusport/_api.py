@@ -27,6 +27,7 @@ ERROR_IO_PENDING = 997
 ERROR_KEY_DELETED = 1018
 ERROR_NOT_FOUND = 1168
 RPC_S_SERVER_UNAVAILABLE = 1722
+ERROR_RESOURCE_ONLINE = 5019
 ERROR_RESOURCE_PROPERTIES_STORED = 5024
 ERROR_CLUSTER_INCOMPATIBLE_VERSIONS = 5075
 ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND = 5078
@@ -45,6 +46,10 @@ ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005
 
 GOAL_ONLINE, GOAL_OFFLINE, GOAL_STATE = 1, 2, 3
 REQUEST_MOVE, REQUEST_DRAIN = 3, 6
+CHANGE_PROPERTIES, CHANGE_ADD_DEPENDENCY, CHANGE_FAIL = 1, 3, 10
+CHANGE_PAUSE, CHANGE_RESUME, CHANGE_DRAIN = 11, 12, 19
+CHANGE_ONLINE, CHANGE_OFFLINE, CHANGE_MOVE, CHANGE_DELETE = 14, 15, 16, 18
+DRY_RUN, SAFE = 1, 2
 SET_COMMON, SET_ONLY_DECLARED = 1, 2
 
 FORMAT_COLUMNS = 4
@@ -102,6 +107,12 @@ class Parameters(ctypes.Structure):
     _fields_ = [("resource", c_char_p), ("list", c_char_p), ("list_size", DWORD)]
 
 
+class Change(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("kind", DWORD), ("others", POINTER(c_void_p)),
+                ("other_count", DWORD), ("expression", c_wchar_p), ("common", c_char_p),
+                ("private", c_char_p), ("common_size", DWORD), ("private_size", DWORD)]
+
+
 class Options(ctypes.Structure):
     _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p),
                 ("format", DWORD), ("reader", c_char_p), ("limit", DWORD), ("since_time", c_int64)]
@@ -141,6 +152,9 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),
     "ClusportGetIncidents": (DWORD, c_void_p, POINTER(IncidentFilter), POINTER(c_void_p)),
     "ClusportPreviewRequest": (DWORD, c_void_p, DWORD, c_void_p, POINTER(c_void_p)),
+    "ClusportRequest": (DWORD, c_void_p, POINTER(Change), DWORD, POINTER(c_void_p)),
+    "ClusportReconfigureEx": (DWORD, c_void_p, POINTER(Parameters), DWORD, DWORD,
+                              POINTER(c_void_p)),
     "ClusportDescribeType": (DWORD, c_void_p, c_wchar_p, c_char_p, POINTER(DWORD)),
     "ClusportSetRequestReason": (DWORD, c_void_p, c_wchar_p),
     "LocalFree": (c_void_p, c_void_p),

@@ -23,6 +23,7 @@ from ._problems import Problem, read_problems
 from ._reader import ReaderWatch
 from ._reading import INFO, Info, read
 from ._reconcile import Handler, StatePort
+from ._requests import Effects, Request
 from ._selection import Names, select
 from ._types import warn_of_unknown_properties
 from ._values import Value
@@ -193,7 +194,8 @@ class Cluster:
         return Resource(self, name)
 
     def reconfigure(self, changes: Mapping[str, Mapping[str, Optional[Value]]], *,
-                    wait: bool = False, timeout: Optional[float] = None) -> None:
+                    wait: bool = False, timeout: Optional[float] = None, dry_run: bool = False,
+                    safe: bool = False) -> Effects:
         """Changes private properties of several resources, all or none: {"app": {"Port": 80}}.
         None restores a default. On both engines, each running resource that needs it restarts once
         with its dependents, and failed ones get a new try. With `wait` it returns when all wanted
@@ -205,14 +207,19 @@ class Cluster:
             warn_of_unknown_properties(self._handle, type, properties, lambda: resource.properties)
             data = resource._encode(properties, _api.PRIVATE_FORMATS)
             part.resource, part.list, part.list_size = name.encode(), data, len(data)
-        check_code(lib.ClusportReconfigure(self._handle, parts, len(parts)), "cannot reconfigure")
-        _api.log_warning("reconfigure")
+        request = Request("cannot reconfigure", "reconfigure", dry_run, safe)
+        arguments = self._handle, parts, len(parts)
+        effects = request.finish(request.call(lambda: lib.ClusportReconfigure(*arguments),
+                                              lib.ClusportReconfigureEx, *arguments))
+        if not wait or dry_run:
+            return effects
         start = time.monotonic()
-        for group in sorted({Resource(self, name).group for name in changes if wait}):
+        for group in sorted({Resource(self, name).group for name in changes}):
             for resource in Group(self, group).resources:
                 left = None if timeout is None else max(start + timeout - time.monotonic(), 0)
                 if resource.common["PersistentState"]:
                     resource._wait(_api.GOAL_ONLINE, "Online", left)
+        return effects
 
     def wait(self, name: str, state: str, timeout: Optional[float] = None) -> None:
         """Waits until the object with that name is or has been in that state. The name is looked up as a resource, a group, then a node."""

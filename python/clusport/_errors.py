@@ -3,10 +3,13 @@
 
 from __future__ import annotations
 
-from typing import Optional
+from typing import TYPE_CHECKING, Optional
 
 from . import _api
 from ._api import lib
+
+if TYPE_CHECKING:
+    from ._requests import Effects
 
 _LONGEST_PERIOD = 24 * 86400  # seconds
 
@@ -17,7 +20,10 @@ def printable(text: str) -> str:
 
 
 class Error(OSError):
-    """A call failed. `code` is the Win32 error code, `reason` the service's explanation."""
+    """A call failed. `code` is the Win32 error code, `reason` the service's explanation.
+
+    If a request with `dry_run` or `safe` is refused, `effects` has what it would have done, as far
+    as that is known. Otherwise it is None."""
 
     __module__ = "clusport"  # tracebacks show the name that a program can catch
 
@@ -25,6 +31,7 @@ class Error(OSError):
         super().__init__(printable(what + (f": {reason}" if reason else "") + (f" (error {code})" if code else "")))
         self.code = code
         self.reason = reason
+        self.effects: Effects = None
 
 
 class NotFound(Error, KeyError):

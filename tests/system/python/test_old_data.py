@@ -179,6 +179,17 @@ class OldData(PacemakerTest):
             node.pause(drain=True)
         self.assertEqual([each["command"] for each in self.requests], ["pause"])
 
+    def test_a_dry_run_has_the_requests_refusal(self) -> None:
+        node = self.cluster.nodes["node1"]
+        with self.assertRaisesRegex(clusport.Error, "old data") as refused:
+            node.pause(drain=True, dry_run=True)
+        self.assertEqual(refused.exception.code, ERROR_CLUSTER_RESOURCE_LOCKED_STATUS)
+        self.assertEqual([(e.action, e.to_node, e.old_data) for e in refused.exception.effects],
+                         [("promote", "node2", "it lags")])
+        with node.accept_data_loss():
+            self.assertEqual(node.pause(drain=True, dry_run=True), refused.exception.effects)
+        self.assertEqual(self.requests, [])
+
     def test_flag_of_windows(self) -> None:
         api = CDLL(f"{BUILD}/src/lib/libclusapi.so")
         with self.cluster.groups["web"]._opened() as web, \

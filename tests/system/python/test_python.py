@@ -263,30 +263,88 @@ class Python(CommandTest):
 
         asyncio.run(scenario())
 
-    def test_examples(self):
-        watch, *others = code_blocks("python/README.md", "python")
-        watcher = self.start(watch)
-        self.await_port(watcher)
-        self.resources.append("page")
-        outputs = []
-        for example in others:
-            process = self.start(example)
-            output, errors = process.communicate(timeout=LIMIT)
-            self.assertEqual((process.returncode, errors), (0, ""), example)
-            outputs.append(output)
-        self.assertIn("Online on node1 {'fake': '1'}\npage Online", outputs[0])
-        self.assertRegex(outputs[1], "- group.* shop: Online\n")
-        self.assertRegex(outputs[2], r"\d+ - resource.* page: Online")
-        resumed = self.start(others[2]).communicate(timeout=LIMIT)[0]
-        self.assertRegex(resumed, r"^\d+ .* resource.state page: Online → OfflinePending")
-        self.assertRegex(outputs[3], r"request \d+ kernel update\n$")
-        self.assertEqual(outputs[4], "{'page': ('Offline', {'fake': '1'})}\n")
+    def test_dry_run_and_safe(self):
+        page, cache = (self.cluster.resources[self.dummy(name)] for name in ("provider", "cache"))
+        group, node = self.cluster.groups[self.group], self.cluster.nodes["node1"]
 
-        self.assertEqual(watcher.stdout.readline().strip(), "page Offline OnlinePending")
-        watcher.send_signal(signal.SIGINT)
-        self.assertIn("KeyboardInterrupt", watcher.communicate(timeout=5)[1])
-        run("resource", "delete", "page")
-        run("group", "delete", "shop")
+        def dry(request, *arguments, **options):
+            before = self.revision()
+            effects = request(*arguments, dry_run=True, **options)
+            self.assertEqual(self.revision(), before)
+            return sorted(f"{effect}{'!' * effect.unasked}" for effect in effects)
+
+        self.assertEqual(dry(cache.depend_on, page), [])
+        self.assertEqual(cache.depend_on(page, safe=True), ())
+        both = ["start cache on node1", "start provider on node1"]
+        self.assertEqual([dry(each.online, wait=True) for each in (group, cache)], [both] * 2)
+        self.assertEqual([e.action for e in group.online(safe=True, wait=True)], ["start"] * 2)
+        self.assertEqual(dry(page.offline), ["stop cache on node1!", "stop provider on node1"])
+        self.assertEqual(dry(group.offline), ["stop cache on node1", "stop provider on node1"])
+        self.assertEqual(dry(self.cluster.reconfigure, {"cache": {"fake": 2}}, wait=True),
+                         ["restart cache on node1!"])
+        self.assertEqual([dry(page.set, {"fake": 2}), dry(page.set_common, {"Description": "a"}),
+                          dry(group.move, "node1"), dry(node.pause)], [[]] * 4)
+        self.assertTrue(dry(cache.fail))
+
+        def refusal(request, *arguments, **options):
+            with self.assertRaises(clusport.Error) as refused:
+                request(*arguments, **options)
+            return refused.exception
+
+        before = self.revision()
+        unsafe = refusal(page.offline, safe=True)
+        self.assertEqual((unsafe.code, [e.resource for e in unsafe.effects if e.unasked]),
+                         (1223, ["cache"]))
+        self.assertIn("cache", unsafe.reason)
+        self.assertEqual(str(refusal(page.offline, safe=True, dry_run=True)), str(unsafe))
+        self.assertEqual(refusal(self.cluster.reconfigure, {"cache": {"fake": 2}}, safe=True).code,
+                         1223)
+        for request, *arguments in ((page.depend_on, cache), (node.resume,), (cache.delete,),
+                                    (page.set_common, {"RestartAction": 9})):
+            codes = {refusal(request, *arguments, **options).code
+                     for options in ({}, {"dry_run": True}, {"safe": True})}
+            self.assertEqual(len(codes), 1, (request, codes))
+        self.assertEqual(self.revision(), before)
+
+        self.assertEqual(page.set({"fake": 3}, safe=True), ())
+        self.assertEqual(page.properties, {"fake": "3"})
+        cache.offline(safe=True, wait=True)
+        self.assertEqual(dry(cache.delete), [])
+        cache.delete(safe=True)
+        self.assertNotIn("cache", self.cluster.resources)
+
+    def test_examples(self):
+        def output(example):
+            process = self.start(example)
+            text, errors = process.communicate(timeout=LIMIT)
+            self.assertEqual((process.returncode, errors), (0, ""), example)
+            return text
+
+        def shown_after(example):
+            """Returns the output that the page shows for an example."""
+            return read(f"{SOURCE}/python/README.md").split(example)[1].split("```\n")[2]
+
+        reconcile, watch, resume, batches, change, dry_run, history, with_asyncio = code_blocks(
+            "python/README.md", "python")
+        self.addCleanup(run, "group", "delete", "shop", "--recursive")
+        watcher, reconciler = self.start(watch), self.start(reconcile)
+        self.await_port(watcher)
+        self.assertEqual(reconciler.stdout.readline(), "{}\n")
+        self.assertEqual(output(change), shown_after(change))
+        self.assertEqual("{}\n" + next(line for line in reconciler.stdout if line != "{}\n"),
+                         shown_after(reconcile))
+        self.assertEqual([watcher.stdout.readline().strip() for _ in range(2)],
+                         shown_after(watch).splitlines())
+        for program in watcher, reconciler:
+            program.send_signal(signal.SIGINT)
+            self.assertIn("KeyboardInterrupt", program.communicate(timeout=LIMIT)[1])
+
+        self.assertRegex(output(resume), r"\d+ - resource.* page: Online")
+        self.assertEqual(output(batches), "['page']\n")
+        self.assertEqual(output(dry_run).replace(" \n", "\n"), shown_after(dry_run))
+        self.assertRegex(output(with_asyncio), r"- group.\w+ shop: Online\n")
+        self.assertRegex(output(history), r"(?s)page Online.*request \d+ kernel update\n$")
+        self.assertRegex(output(resume), r"\d+ .* resource.state page: Online → OfflinePending")
 
 
 if __name__ == "__main__":
