@@ -180,6 +180,12 @@ static int request_joint_creation(const struct applying *a, struct plan_list obj
     const DWORD r = ClusportCreateObjects(a->cli->cluster, all, (DWORD)objects.count);
     for (size_t i = 0; i < objects.count; i++)
         free_new_object(&all[i]);
+    const size_t half = objects.count / 2;
+    if (r == ERROR_NOT_ENOUGH_QUOTA && half > 0) { /* they are too many for one write */
+        const struct plan_list rest = {objects.items + half, objects.count - half};
+        const int exit_code = request_joint_creation(a, (struct plan_list){objects.items, half});
+        return exit_code != 0 ? exit_code : request_joint_creation(a, rest);
+    }
     if (r != ERROR_SUCCESS && r != ERROR_TIMEOUT)
         return request_single_creations(a, objects);
     return judge_applied_request(a, r, ERROR_SUCCESS, "create the new objects", NULL);
