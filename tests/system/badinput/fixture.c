@@ -65,6 +65,8 @@ bool kind_takes(enum kind wanted, enum kind given)
     switch (wanted) {
     case KIND_PORT_ANY:
         return given == KIND_PORT_V1 || given == KIND_PORT_V2 || given == KIND_PORT_CLUSPORT;
+    case KIND_PORT_OR_STATE_PORT:
+        return given == KIND_STATE_PORT || kind_takes(KIND_PORT_ANY, given);
     case KIND_PORT_V1_OR_NEW:
         return given == KIND_PORT_V1;
     case KIND_PORT_V2_OR_NEW:
@@ -75,6 +77,8 @@ bool kind_takes(enum kind wanted, enum kind given)
         return given == KIND_THREAD || given == KIND_EVENT || given == KIND_SYNC;
     case KIND_REQUESTED:
         return given == KIND_GROUP || given == KIND_RESOURCE || given == KIND_NODE;
+    case KIND_CHANGED:
+        return given == KIND_CLUSTER || kind_takes(KIND_REQUESTED, given);
     case KIND_ANY:
         return true;
     default:
@@ -84,7 +88,7 @@ bool kind_takes(enum kind wanted, enum kind given)
 
 void *good_handle(const struct fixture *s, enum kind kind)
 {
-    if (kind == KIND_REQUESTED) /* the request has to fit the object */
+    if (kind == KIND_REQUESTED || kind == KIND_CHANGED) /* the request has to fit the object */
         kind = KIND_GROUP;
     for (size_t i = 0; i < s->live_count; i++)
         if (kind_takes(kind, s->live[i].kind) && !s->live[i].other)
@@ -171,8 +175,14 @@ static void open_ports(struct fixture *s)
     keep(s, KIND_PORT_V2, CreateClusterNotifyPortV2(INVALID_HANDLE_VALUE, cluster, NULL, 0, 1));
     assert_ok(ClusportCreatePort(cluster, NULL, 0, NULL, &own));
     keep(s, KIND_PORT_CLUSPORT, own);
+    const CLUSPORT_QUERY nodes = {.cbSize = sizeof(nodes),
+                                  .dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_NODE),
+                                  .pdwParts = &(DWORD){ClusportPartName},
+                                  .cParts = 1};
+    assert_ok(ClusportCreateStatePort(cluster, &nodes, NULL, &own));
+    keep(s, KIND_STATE_PORT, own);
     for (size_t i = 0, ports = s->live_count; i < ports; i++) {
-        if (!kind_takes(KIND_PORT_ANY, s->live[i].kind))
+        if (!kind_takes(KIND_PORT_OR_STATE_PORT, s->live[i].kind))
             continue;
         assert_ok(GetNotifyEventHandle(s->live[i].word, &event));
         keep(s, KIND_EVENT, event);
@@ -280,7 +290,7 @@ int fixture_teardown(void **state)
     setenv("CMOCKA_TEST_ABORT", "1", 1); /* cmocka ignores a failure in the teardown of a group */
     stop_observer(s);
     for (size_t i = 0; i < s->live_count; i++)
-        if (kind_takes(KIND_PORT_ANY, s->live[i].kind))
+        if (kind_takes(KIND_PORT_OR_STATE_PORT, s->live[i].kind))
             CloseClusterNotifyPort(s->live[i].word);
     assert_ok(ClusterCloseEnum(good_handle(s, KIND_CLUSTER_ENUM)));
     assert_ok(ClusterNodeCloseEnum(good_handle(s, KIND_NODE_ENUM)));

@@ -38,14 +38,17 @@
     K(PORT_V1)                                                                                     \
     K(PORT_V2)                                                                                     \
     K(PORT_CLUSPORT)                                                                               \
+    K(STATE_PORT)                                                                                  \
     K(THREAD)                                                                                      \
     K(EVENT)                                                                                       \
     K(SYNC)                                                                                        \
     K(PORT_ANY) /* here and below: what a function may take */                                     \
+    K(PORT_OR_STATE_PORT)                                                                          \
     K(PORT_V1_OR_NEW)                                                                              \
     K(PORT_V2_OR_NEW)                                                                              \
     K(CLUSTER_OR_NONE)                                                                             \
     K(REQUESTED)                                                                                   \
+    K(CHANGED)                                                                                     \
     K(THREAD_OR_EVENT)                                                                             \
     K(ANY)
 

@@ -55,6 +55,21 @@ static NOTIFY_FILTER_AND_TYPE group_filter = {CLUSTER_OBJECT_TYPE_GROUP,
 
 static void *const no_handles[1]; /* what a list holds is looked at last */
 
+static const DWORD empty_list[2], name_part = ClusportPartName;
+static const CLUSPORT_CHANGE any_change = {.cbSize = sizeof(any_change),
+                                           .dwKind = ClusportChangeOwners};
+static const CLUSPORT_NEW_OBJECT new_group = {.lpszName = L"new"};
+static const CLUSPORT_PARAMETERS no_parameters = {.pszResource = "stage"};
+static const CLUSPORT_QUERY names_of_groups = {.cbSize = sizeof(names_of_groups),
+                                               .dwTypes =
+                                                   CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP),
+                                               .pdwParts = &name_part,
+                                               .cParts = 1};
+static const CLUSPORT_WAIT for_offline = {.cbSize = sizeof(for_offline),
+                                          .dwType = CLUSTER_OBJECT_TYPE_GROUP,
+                                          .pszName = "stage",
+                                          .dwGoal = ClusportGoalOffline};
+
 /* ---- the table ---- */
 
 /* The parameters of the functions that are generated from their line, in the form of WRITTEN(). */
