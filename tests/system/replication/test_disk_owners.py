@@ -260,8 +260,8 @@ class Owners(ClusterTest):
         self.start_with_rescues(staying=("bad", "held"))
         self.granted("resource set mate fake=1", "resource set base fake=1")
         self.refused("resource set vol fake=1", reason="node2 has mounted it outside")
-        for name, code in ("base", 0), ("vol", SHARING_VIOLATION):
-            self.assertEqual(self.reconfigure(mate=CHANGE, **{name: CHANGE}), code, name)
+        self.assertEqual([self.reconfigure(mate=CHANGE), self.reconfigure(mate=CHANGE, vol=CHANGE)],
+                         [0, SHARING_VIOLATION])
         for name, code in (("mate", 0), ("base", 0),
                            ("bad", SHARING_VIOLATION), ("vol", SHARING_VIOLATION)):
             self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
