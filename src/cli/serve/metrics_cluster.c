@@ -20,35 +20,71 @@
 
 /* This file reads the cluster's states from the service, and writes them as metrics. */
 
-/* Writes a sample for each object and state: 1 for the current state, 0 for the others. */
+/* Each object has one of a few values of a label, such as its state. */
+struct metric_choice {
+    const char *label;
+    const char *(*read)(const struct status_row *row);
+    const char *const *values;
+    size_t count;
+};
+
+static const char *read_row_state(const struct status_row *row)
+{
+    return row->state;
+}
+
+static const char *read_row_health(const struct status_row *row)
+{
+    return row->health;
+}
+
+/* Returns the index of the value, or `count`. Neighbours mostly have the same one. */
+static size_t find_choice(const struct metric_choice *c, const char *value, size_t previous)
+{
+    if (previous < c->count && strcmp(c->values[previous], value) == 0)
+        return previous;
+    size_t k = 0;
+    while (k < c->count && strcmp(c->values[k], value) != 0)
+        k++;
+    return k;
+}
+
+/* Writes a sample for each object and value: 1 for its current value, 0 for the others. */
+static void put_choice_samples(const struct metrics_page *p, const char *metric,
+                               const struct labelled_rows *l, const struct metric_choice *choice)
+{
+    _cleanup_free_ size_t *chosen = or_exit(calloc(l->rows.count + 1, sizeof(*chosen)));
+    for (size_t i = 0, k = 0; i < l->rows.count; i++)
+        chosen[i] = k = find_choice(choice, choice->read(&l->rows.items[i]), k);
+    for (size_t k = 0; k < choice->count; k++) {
+        const struct metrics_column c =
+            metrics_column_make(p, metric, l, choice->label, choice->values[k]);
+        for (size_t i = 0; i < l->rows.count; i++)
+            metrics_put_row(&c, &l->rows.items[i], chosen[i] == k);
+    }
+}
+
 static void put_state_metrics(const struct metrics_page *p, const char *object,
                               const struct labelled_rows *l)
 {
-    char *metric = join_two("clusport_", object, "_state"),
-         *help = join_two("Whether the ", object, " is in the state.");
+    _cleanup_free_ char *metric = join_two("clusport_", object, "_state");
+    _cleanup_free_ char *help = join_two("Whether the ", object, " is in the state.");
+    const char *names[ClusterResourceOfflinePending + 1];
+    struct metric_choice states = {"state", read_row_state, names};
+    for (DWORD state = 0; state < ARRAY_SIZE(names); state++)
+        if (strcmp(state_name(object, state), "Unknown") != 0)
+            names[states.count++] = state_name(object, state);
     metrics_put_header(p, metric, "gauge", help);
-    for (DWORD state = 0; state <= ClusterResourceOfflinePending; state++) {
-        const char *name = state_name(object, state);
-        if (strcmp(name, "Unknown") == 0)
-            continue;
-        const struct metrics_column c = metrics_column_make(p, metric, l, "state", name);
-        STATUS_FOREACH (row, l->rows)
-            metrics_put_row(&c, row, strcmp(row->state, name) == 0);
-    }
-    free(help);
-    free(metric);
+    put_choice_samples(p, metric, l, &states);
 }
 
 static void put_health_metrics(const struct metrics_page *p, const struct labelled_rows *l)
 {
     static const char *const values[] = {"whole", "degraded", "down", "offline", "unknown"};
+    static const struct metric_choice health = {"health", read_row_health, values,
+                                                ARRAY_SIZE(values)};
     metrics_put_header(p, "clusport_group_health", "gauge", "Whether the group has this health.");
-    for (size_t k = 0; k < ARRAY_SIZE(values); k++) {
-        const struct metrics_column c =
-            metrics_column_make(p, "clusport_group_health", l, "health", values[k]);
-        STATUS_FOREACH (row, l->rows)
-            metrics_put_row(&c, row, strcmp(row->health, values[k]) == 0);
-    }
+    put_choice_samples(p, "clusport_group_health", l, &health);
 }
 
 static void put_group_metrics(const struct metrics_page *p, const struct labelled_rows *l)
@@ -60,12 +96,13 @@ static void put_group_metrics(const struct metrics_page *p, const struct labelle
     STATUS_FOREACH (row, l->rows)
         metrics_put_sample(p, "clusport_group_owner", 1, "group", row->name, "node", row->owner,
                            NULL);
-    metrics_put_header(p, "clusport_group_wanted_online", "gauge",
+    const struct metrics_column wanted =
+        metrics_column_make(p, "clusport_group_wanted_online", l, NULL, NULL);
+    metrics_put_header(p, wanted.name, "gauge",
                        "Whether the group should be online (PersistentState).");
     STATUS_FOREACH (row, l->rows) {
         if (row->is_wanted != NOT_KNOWN)
-            metrics_put_sample(p, "clusport_group_wanted_online", row->is_wanted == KNOWN_TRUE,
-                               "group", row->name, NULL);
+            metrics_put_row(&wanted, row, row->is_wanted == KNOWN_TRUE);
     }
 }
 

@@ -36,7 +36,8 @@ void metrics_deleted_add(const char *id)
 bool metrics_deleted_has(const struct metrics_page *p, const char *id)
 {
     pthread_mutex_lock(&deleted_lock);
-    const bool is_deleted = json_object_get(deleted_ids[p->is_openmetrics], id) != NULL;
+    const json_t *ids = deleted_ids[p->is_openmetrics];
+    const bool is_deleted = json_object_size(ids) > 0 && json_object_get(ids, id);
     pthread_mutex_unlock(&deleted_lock);
     return is_deleted;
 }

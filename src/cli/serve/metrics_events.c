@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
+#include "base/map.h"
 #include "cli/serve/metrics_deleted.h"
 #include "cli/serve/metrics_incidents.h"
 #include "cli/serve/service_users.h"
@@ -20,11 +21,19 @@
 
 #define RETRY_MS 1000 /* pause between attempts to reach the service */
 
+enum resource_counter { RESOURCE_FAILURES, RESOURCE_RESTARTS, RESOURCE_COUNTERS };
+
+struct resource_tally {
+    int64_t counts[RESOURCE_COUNTERS];
+    bool is_failed;  /* its next start is a restart */
+    bool is_deleted; /* only in the copy of a scrape */
+};
+
 static pthread_t follower;
 static const struct cli *command_line;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the counters below */
 static json_t *events;                                   /* number of events by kind */
-static json_t *resources; /* by id: {"failures": ..., "restarts": ..., "failed": ...} */
+static struct map *resources;               /* by id, the tallies of those that have ever failed */
 static json_t *fencings, *fencing_failures; /* numbers by the id of the node */
 static const double delay_limits[] = {0.0001, 0.001, 0.01, 0.1, 1, 10};
 static uint64_t
@@ -42,20 +51,18 @@ static void increment_counter(json_t *counters, const char *name)
 
 static void count_resource_state(const CLUSPORT_NOTIFICATION *n)
 {
-    char *id = text_from_wide(n->pszObjectId);
+    _cleanup_free_ char *id = text_from_wide(n->pszObjectId);
     const char *state = state_name("resource", n->dwNewState);
-    json_t *resource = json_object_get(resources, id);
-    if (!resource) {
-        resource = or_exit(json_object());
-        json_object_set_new(resources, id, resource);
-    }
+    struct resource_tally *t = map_get(resources, id);
     if (strcmp(state, "Failed") == 0) {
-        increment_counter(resource, "failures");
-        json_object_set_new(resource, "failed", json_true());
-    } else if (strncmp(state, "Online", 6) == 0 && json_object_del(resource, "failed") == 0) {
-        increment_counter(resource, "restarts");
+        if (!t && map_put(resources, id, t = or_exit(calloc(1, sizeof(*t)))) < 0)
+            or_exit(NULL);
+        t->counts[RESOURCE_FAILURES]++;
+        t->is_failed = true;
+    } else if (strncmp(state, "Online", 6) == 0 && t && t->is_failed) {
+        t->counts[RESOURCE_RESTARTS]++;
+        t->is_failed = false;
     }
-    free(id);
 }
 
 static void count_for_object(json_t *counters, const CLUSPORT_NOTIFICATION *n)
@@ -74,7 +81,7 @@ static void count_event(const CLUSPORT_NOTIFICATION *n, int64_t now)
     } else if (strcmp(n->pszKind, "resource.deleted") == 0) {
         char *id = text_from_wide(n->pszObjectId);
         metrics_deleted_add(id);
-        json_object_del(resources, id);
+        free(map_remove(resources, id));
         free(id);
     } else if (strcmp(n->pszKind, "node.fenced") == 0) {
         count_for_object(fencings, n);
@@ -157,7 +164,7 @@ bool metrics_events_start(const struct cli *cli, int end)
     end_fd = end;
     command_line = cli;
     events = or_exit(json_object());
-    resources = or_exit(json_object());
+    resources = or_exit(map_create());
     fencings = or_exit(json_object());
     fencing_failures = or_exit(json_object());
     for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
@@ -174,26 +181,33 @@ void metrics_events_stop(void)
 /* ---- writing ---- */
 
 static void put_resource_counter(const struct metrics_page *p, const struct labelled_rows *l,
-                                 const char *metric, const char *key, const char *help)
+                                 const struct resource_tally *tallies, enum resource_counter which,
+                                 const char *metric, const char *help)
 {
     const struct metrics_column c = metrics_column_make(p, metric, l, NULL, NULL);
     metrics_put_header(p, metric, "counter", help);
-    pthread_mutex_lock(&lock);
-    STATUS_FOREACH (row, l->rows) {
-        const char *id = row->id;
-        if (metrics_deleted_has(p, id))
-            continue;
-        const json_int_t count = json_number_field(json_object_get(resources, id), key);
-        metrics_put_row(&c, row, (double)count);
-    }
-    pthread_mutex_unlock(&lock);
+    for (size_t i = 0; i < l->rows.count; i++)
+        if (!tallies[i].is_deleted)
+            metrics_put_row(&c, &l->rows.items[i], (double)tallies[i].counts[which]);
 }
 
 void metrics_put_failures(const struct metrics_page *p, const struct labelled_rows *resource_rows)
 {
-    put_resource_counter(p, resource_rows, "clusport_resource_failures_total", "failures",
-                         "How often the resource failed.");
-    put_resource_counter(p, resource_rows, "clusport_resource_restarts_total", "restarts",
+    const struct status_rows *rows = &resource_rows->rows;
+    _cleanup_free_ struct resource_tally *tallies =
+        or_exit(calloc(rows->count + 1, sizeof(*tallies)));
+    pthread_mutex_lock(&lock);
+    for (size_t i = 0; i < rows->count; i++) {
+        const struct resource_tally *t = map_get(resources, rows->items[i].id);
+        if (t)
+            tallies[i] = *t;
+        tallies[i].is_deleted = metrics_deleted_has(p, rows->items[i].id);
+    }
+    pthread_mutex_unlock(&lock);
+    put_resource_counter(p, resource_rows, tallies, RESOURCE_FAILURES,
+                         "clusport_resource_failures_total", "How often the resource failed.");
+    put_resource_counter(p, resource_rows, tallies, RESOURCE_RESTARTS,
+                         "clusport_resource_restarts_total",
                          "How often the resource was started again after a failure.");
 }
 

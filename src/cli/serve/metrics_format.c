@@ -108,21 +108,32 @@ struct metrics_column metrics_column_make(const struct metrics_page *p, const ch
                                           const struct labelled_rows *rows, const char *label,
                                           const char *value)
 {
-    struct metrics_column c = {p->out, rows, name, strlen(name), .end = "}"};
+    struct metrics_column c = {p->out, rows, strlen(name), .end = "}"};
+    PRE(c.name_size < sizeof(c.name));
+    memcpy(c.name, name, c.name_size);
     if (label)
         snprintf(c.end, sizeof(c.end), ",%s=\"%s\"}", label, value);
     c.end_size = strlen(c.end);
     return c;
 }
 
+/* The column's texts are copied with all their padding, which the next piece overwrites. A copy of
+ * a constant size needs no call. */
 void metrics_put_row(const struct metrics_column *c, const struct status_row *row, double value)
 {
     const size_t *start = &c->rows->starts[row - c->rows->rows.items];
-    buffer_append(c->out, c->name, c->name_size);
-    buffer_append(c->out, c->rows->labels.data + start[0], start[1] - start[0]);
-    buffer_append(c->out, c->end, c->end_size);
-    if (value == 0 || value == 1) /* as nearly all are */
-        buffer_append(c->out, value == 0 ? " 0\n" : " 1\n", 3);
-    else
+    const size_t labels_size = start[1] - start[0];
+    if (buffer_reserve(c->out, sizeof(c->name) + labels_size + sizeof(c->end) + sizeof(" 0\n")) < 0)
+        return;
+    uint8_t *at = c->out->data + c->out->size;
+    memcpy(at, c->name, sizeof(c->name));
+    at = mempcpy(at + c->name_size, c->rows->labels.data + start[0], labels_size);
+    memcpy(at, c->end, sizeof(c->end));
+    at += c->end_size;
+    const bool is_flag = value == 0 || value == 1; /* as nearly all are */
+    if (is_flag)
+        at = mempcpy(at, value == 0 ? " 0\n" : " 1\n", strlen(" 0\n"));
+    c->out->size = (size_t)(at - c->out->data);
+    if (!is_flag)
         put_metric_value(c->out, value);
 }

@@ -32,13 +32,14 @@ struct labelled_rows {
 struct labelled_rows labelled_rows_make(const struct status_rows *rows, const char *object);
 void labelled_rows_fini(struct labelled_rows *l);
 
+#define METRIC_TEXT_SIZE 64
+
 /* The samples of one metric share these texts, before and after the labels of their rows. */
 struct metrics_column {
     struct buffer *out;
     const struct labelled_rows *rows;
-    const char *name;
     size_t name_size, end_size;
-    char end[64];
+    char name[METRIC_TEXT_SIZE], end[METRIC_TEXT_SIZE];
 };
 
 /* `label` is a further one, or NULL. It and its value are short words of this program. */
