@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/json_write.h"
+#include "base/quote.h"
 #include "cli/objects/parts.h"
 #include "cli/text/text.h"
 
@@ -84,26 +85,60 @@ static bool is_large_number(const struct listed_property *p)
            p->format == CLUSPROP_FORMAT_LARGE_INTEGER;
 }
 
-/* Appends a list of properties as an object. Many readers of JSON round 64-bit numbers, so
- * `digits_key` gets those again as strings, unless it is NULL. */
-static void put_state_properties(struct buffer *json, const char *key, const char *digits_key,
-                                 const char *list)
+/* Neighbours mostly have the same common properties, except for the last one, which is the name.
+ * This says where the document has the others of the previous object, so that they can be copied. */
+struct written_properties {
+    const char *list; /* NULL before the first object */
+    size_t list_size, json_at, json_size;
+    bool has_large_numbers;
+};
+
+/* Returns whether the list, which ends before `end`, begins with the same properties. */
+static bool begins_like(const char *list, const char *end, const struct written_properties *w)
 {
-    struct listed_property p;
+    return w->list && (size_t)(end - list) > w->list_size &&
+           memcmp(list, w->list, w->list_size) == 0 && list[w->list_size] != '=';
+}
+
+/* Appends the members for the properties of a part, and notes them in `previous`. Returns whether
+ * any is a 64-bit number. */
+static bool put_state_members(struct buffer *json, const char *const *part,
+                              struct written_properties *previous)
+{
+    const char *list = part[0], *at = list;
+    const size_t start = json->size;
     bool has_large_numbers = false;
-    json_key(json, key);
-    json_begin(json, '{');
-    for (const char *at = list; next_listed_property(&at, &p);) {
+    if (begins_like(list, part[1], previous) && buffer_reserve(json, previous->json_size) == 0) {
+        buffer_append(json, json->data + previous->json_at, previous->json_size);
+        has_large_numbers = previous->has_large_numbers;
+        at += previous->list_size;
+    }
+    for (struct listed_property p; *at;) {
+        *previous = (struct written_properties){list, (size_t)(at - list), start,
+                                                json->size - start, has_large_numbers};
+        next_listed_property(&at, &p);
         json_put_key(json, p.name);
         put_listed_value(json, &p);
         has_large_numbers |= is_large_number(&p);
     }
+    return has_large_numbers;
+}
+
+/* Appends a part with properties as an object; another part must follow it. Many readers of JSON
+ * round 64-bit numbers, so `digits_key` gets those again as strings, unless it is NULL. */
+static void put_state_properties(struct buffer *json, const char *key, const char *digits_key,
+                                 const char *const *part, struct written_properties *previous)
+{
+    struct listed_property p;
+    json_key(json, key);
+    json_begin(json, '{');
+    const bool has_large_numbers = put_state_members(json, part, previous);
     json_end(json, '}');
     if (!has_large_numbers || !digits_key)
         return;
     json_key(json, digits_key);
     json_begin(json, '{');
-    for (const char *at = list; next_listed_property(&at, &p);) {
+    for (const char *at = *part; next_listed_property(&at, &p);) {
         if (is_large_number(&p)) {
             json_put_key(json, p.name);
             json_put_string(json, p.value);
@@ -113,7 +148,7 @@ static void put_state_properties(struct buffer *json, const char *key, const cha
 }
 
 static void put_state_object(struct buffer *json, const struct state_type *t,
-                             const char *const *parts)
+                             const char *const *parts, struct written_properties *common)
 {
     /* The events of an interface have only the ids of its network and its node. */
     const bool has_names = t->type != CLUSTER_OBJECT_TYPE_NETWORK_INTERFACE;
@@ -128,10 +163,12 @@ static void put_state_object(struct buffer *json, const struct state_type *t,
     put_state_string(json, "node", parts[COLUMN_NODE]);
     put_state_string(json, "detail", parts[COLUMN_DETAIL]);
     if (*parts[COLUMN_FAILURE])
-        put_state_properties(json, "failure", NULL, parts[COLUMN_FAILURE]);
+        put_state_properties(json, "failure", NULL, &parts[COLUMN_FAILURE],
+                             &(struct written_properties){});
     put_state_string(json, "state", parts[COLUMN_STATE]);
-    put_state_properties(json, "common", "common_digits", parts[COLUMN_COMMON]);
-    put_state_properties(json, "properties", "properties_digits", parts[COLUMN_PRIVATE]);
+    put_state_properties(json, "common", "common_digits", &parts[COLUMN_COMMON], common);
+    put_state_properties(json, "properties", "properties_digits", &parts[COLUMN_PRIVATE],
+                         &(struct written_properties){});
     put_state_string(json, "role", parts[COLUMN_ROLE]);
     json_end(json, '}');
 }
@@ -155,9 +192,18 @@ static void put_state_head(struct buffer *json, const CLUSPORT_OBJECTS *state)
     }
 }
 
+/* Returns whether a terminal needs more escapes than JSON does. Most documents so save a copy. */
+static bool has_control_characters(struct buffer *json)
+{
+    or_exit(buffer_append(json, "", 1) == 0 ? json : NULL);
+    json->size--;
+    return quote_for_terminal(NULL, 0, (const char *)json->data, "") != json->size;
+}
+
 char *objects_json_write(const CLUSPORT_OBJECTS *state, bool indents, size_t *ret_size)
 {
-    _cleanup_(buffer_fini) struct buffer json = {};
+    struct buffer json = {};
+    struct written_properties common = {};
     const char *const *parts = state->ppszParts;
     json_begin(&json, '{');
     put_state_head(&json, state);
@@ -165,14 +211,17 @@ char *objects_json_write(const CLUSPORT_OBJECTS *state, bool indents, size_t *re
     json_begin(&json, '[');
     for (const struct state_type *t = state_types; t < state_types + ARRAY_SIZE(state_types); t++)
         for (DWORD i = 0; i < state->cOfType[t->type]; i++, parts += STATE_COLUMNS)
-            put_state_object(&json, t, parts);
+            put_state_object(&json, t, parts, &common);
     json_end(&json, ']');
     json_end(&json, '}');
 
-    struct buffer document = {};
-    json_append_printable(&document, json.data, json.size, indents);
-    buffer_append(&document, "\n", sizeof("\n"));
+    if (indents || has_control_characters(&json)) {
+        _cleanup_(buffer_fini) struct buffer compact = json;
+        json = (struct buffer){.failed = compact.failed};
+        json_append_printable(&json, compact.data, compact.size, indents);
+    }
+    or_exit(buffer_append(&json, "\n", sizeof("\n")) == 0 ? &json : NULL);
     if (ret_size)
-        *ret_size = document.size - 1;
-    return or_exit(buffer_failed(&json) || buffer_failed(&document) ? NULL : document.data);
+        *ret_size = json.size - 1;
+    return (char *)json.data;
 }

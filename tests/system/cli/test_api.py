@@ -163,8 +163,19 @@ class OneMachine(CliTest):
         self.done("group", "set", "--unchecked", name, f'new":{{={text}')
         group, = self.api.ask("objects?group=a*")["objects"]
         self.assertEqual((group["name"], group["state"]), (name, "Offline"))
+        compact = self.api.get("/api/v1/objects?group=a*&wait=0")[1]
+        self.assertEqual((json.loads(compact)["objects"], "\u202e" in compact), ([group], False))
         self.assertEqual((group["common"]["Description"], group["properties"]['new":{']),
                          (text, text))
+
+    def test_neighbours_have_their_own_properties(self):
+        settings = ["Priority=2000", "Priority=2000", "LockedFromMoving=1", "Description=x",
+                    "AntiAffinityClassNames=x", "CCFEpoch=7", "CCFEpoch=7", "Priority=2000"]
+        for i, setting in enumerate(settings):
+            self.do(f"group create n{i}", f"group set n{i} {setting}")
+        self.assertEqual(self.api.ask("objects?group=n*")["objects"],
+                         [self.api.ask(f"objects?group=n{i}")["objects"][0]
+                          for i in range(len(settings))])
 
     def test_a_selection_is_entered_and_left(self):
         self.do("group create a", "group create b", f"resource create r --group a {DUMMY}")
