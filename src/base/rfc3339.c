@@ -16,17 +16,22 @@ static char *write_time_field(char *at, int number, int digits, char after)
     return at + digits + 1;
 }
 
+char *rfc3339_write_seconds(char *at, const struct tm *parts, char between, char after)
+{
+    at = write_time_field(at, parts->tm_year + 1900, 4, '-');
+    at = write_time_field(at, parts->tm_mon + 1, 2, '-');
+    at = write_time_field(at, parts->tm_mday, 2, between);
+    at = write_time_field(at, parts->tm_hour, 2, ':');
+    at = write_time_field(at, parts->tm_min, 2, ':');
+    return write_time_field(at, parts->tm_sec, 2, after);
+}
+
 static const char *write_rfc3339(int64_t ns, int decimals, int64_t unit_ns, char ret[RFC3339_SIZE])
 {
     const struct timespec t = timespec_from_ns(MAX(ns, 0));
     struct tm parts;
     gmtime_r(&t.tv_sec, &parts);
-    char *at = write_time_field(ret, parts.tm_year + 1900, 4, '-');
-    at = write_time_field(at, parts.tm_mon + 1, 2, '-');
-    at = write_time_field(at, parts.tm_mday, 2, 'T');
-    at = write_time_field(at, parts.tm_hour, 2, ':');
-    at = write_time_field(at, parts.tm_min, 2, ':');
-    at = write_time_field(at, parts.tm_sec, 2, '.');
+    char *at = rfc3339_write_seconds(ret, &parts, 'T', '.');
     *write_time_field(at, (int)(t.tv_nsec / unit_ns), decimals, 'Z') = '\0';
     return ret;
 }

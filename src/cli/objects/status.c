@@ -101,6 +101,15 @@ static const DWORD status_parts[PART_COUNT] = {
     [LAST_CHECK] = ClusportPartLastCheck,
 };
 
+/* Returns 0 for "". strtoull() would take a twentieth of the time of a large status. */
+static uint64_t number_of_part(const char *digits)
+{
+    uint64_t number = 0;
+    for (; *digits >= '0' && *digits <= '9'; digits++)
+        number = number * 10 + (uint64_t)(*digits - '0');
+    return number;
+}
+
 /* Adds `count` rows. Returns where the parts of the next object begin. */
 static const char *const *fill_status_rows(struct status_rows *rows, const char *const *parts,
                                            size_t count)
@@ -117,8 +126,8 @@ static const char *const *fill_status_rows(struct status_rows *rows, const char 
         row->parent = parts[PARENT];
         row->type = parts[TYPE];
         row->is_wanted = *parts[WANTED] ? known_as(*parts[WANTED] != '0') : NOT_KNOWN;
-        row->status_information = strtoull(parts[INFORMATION], NULL, 10);
-        row->last_check_ms = strtoull(parts[LAST_CHECK], NULL, 10);
+        row->status_information = number_of_part(parts[INFORMATION]);
+        row->last_check_ms = number_of_part(parts[LAST_CHECK]);
     }
     return parts;
 }

@@ -191,6 +191,8 @@ static void print_problem(const json_t *problem, json_t *told)
 /* A note that says anything more stays whole. */
 static void shorten_told_notes(const struct status_rows *rows, const char *type, const json_t *told)
 {
+    if (json_object_size(told) == 0)
+        return;
     STATUS_FOREACH (row, *rows) {
         _cleanup_free_ char *key = *row->detail ? join_two(type, ":", row->name) : NULL;
         if (key && strstr(json_text_field(told, key), row->detail))

@@ -33,10 +33,31 @@ void table_begin(struct table *t, const struct column *columns)
     t->uses_last_column = false;
 }
 
+static void count_table_cell(struct table *t, struct cell_head head)
+{
+    t->widths[t->next_column] = MAX(t->widths[t->next_column], head.width);
+    if (++t->next_column < t->column_count)
+        return;
+    t->next_column = 0;
+    t->row_count++;
+    t->uses_last_column |= head.size > 0;
+}
+
 void table_add(struct table *t, const char *text)
 {
-    table_add_item(t, text);
-    table_end_cell(t);
+    size_t size = 0;
+    while (text[size] >= ' ' && text[size] <= '~')
+        size++;
+    if (t->cell_start || text[size]) {
+        table_add_item(t, text);
+        table_end_cell(t);
+        return;
+    }
+    /* Nearly all cells need no escapes, and have one column for each byte. */
+    const struct cell_head head = {(uint32_t)size, (int)size};
+    buffer_append(&t->cells, &head, sizeof(head));
+    or_exit(buffer_append(&t->cells, text, size + 1) == 0 ? t : NULL);
+    count_table_cell(t, head);
 }
 
 void table_add_item(struct table *t, const char *text)
@@ -61,12 +82,7 @@ void table_end_cell(struct table *t)
     head.size = (uint32_t)(t->cells.size - 1 - start);
     head.width = text_width((const char *)t->cells.data + start);
     memcpy(t->cells.data + start - sizeof(head), &head, sizeof(head));
-    t->widths[t->next_column] = MAX(t->widths[t->next_column], head.width);
-    if (++t->next_column < t->column_count)
-        return;
-    t->next_column = 0;
-    t->row_count++;
-    t->uses_last_column |= head.size > 0;
+    count_table_cell(t, head);
 }
 
 static void write_rows(struct buffer *rows)
