@@ -45,9 +45,12 @@ class OneMachine(CommandTest):
         self.program = write_script(
             f"{self.service.folder}/{self.group}",
             f'echo "$1 $2" >>{self.log}\n[ "$2" != bad ] && exec sleep 9000\n')
+        # A periodic check would fail while the log is empty.
+        rarely = "LooksAlivePollInterval=3600000", "IsAlivePollInterval=3600000"
         for name in "db", "app":
             self.resource(name, "Generic Application", f"CommandLine={self.program} {name} 1",
-                          f"CheckCommand=grep -q '^{name} ' {self.log}", "RestartAction=0")
+                          f"CheckCommand=grep -q '^{name} ' {self.log}", "RestartAction=0",
+                          *rarely)
         self.do("resource depend app db", f"group online {self.group} --wait")
         os.truncate(self.log, 0)
 
