@@ -150,7 +150,7 @@ class Pushes(SharedDisks):
         push = self.prepare_by_hand("constraints", location("pair", "node1", "-INFINITY"))
         self.assertIn("UNSAFE", self.text(3))
         preview = self.push(push, 3, "demote db@node1", "stop db@node1", "promote db@node2")
-        self.assertIn("'db@node2' would be promoted with old data", preview["refusal"]["reason"])
+        self.assertIn("'db@node2' could be promoted with old data", preview["refusal"]["reason"])
 
     def test_second_owners(self):
         device = self.share_disk("data")
