@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: MIT
 # Makes a cluster's groups equal to web.sh, which `clusport export web >web.sh` has written. Import
 # these tasks into a play that runs as root on the nodes, and keep web.sh beside the playbook.
+# To keep a password out of web.sh, write `--secret-file Environment=/etc/shop/env` there, and let an
+# earlier task put that file on the nodes.
 
 # Ansible skips this task in check mode. Do not test ansible_check_mode instead: that variable shows
 # only --check, and not the keyword check_mode of a play, role or block.

@@ -452,7 +452,7 @@ static void print_script_head(const struct script *s)
         char *some = join_some(s->secrets, FEW_NAMES);
         cli_note(s->cli,
                  "warning: the script contains secrets: %s; remove them before you share "
-                 "or commit it",
+                 "or commit it, or replace each by --secret-file NAME=PATH",
                  some);
         free(some);
         free(safe);

@@ -128,6 +128,7 @@ class Secrets(Machine):
                 (2, "read-only users can see 'Environment'", "Environment=/nonexistent", "--common"),
                 (2, "needs PROPERTY=PATH", "Environment"),
                 (2, "not a text in UTF-8", f"Environment={path}"),
+                (2, "/dev/null is empty", "Environment=/dev/null"),
                 (1, "cannot read /nonexistent", "Environment=/nonexistent"),
                 (1, "more than 1 MiB", "Environment=/dev/zero")):
             said = self.refused(code, "resource", "set", "app", "--secret-file", *words)
