@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -375,11 +376,22 @@ static void put_wanted_states(struct script *s, const struct configured_group *g
             put_command(s, "# clusport resource offline", g->resources[i].o.name, NULL, 0);
 }
 
+/* A script may have many megabytes. Growth would copy it, and a fault for each small page would
+ * cost as much as writing it. */
+static void reserve_script(struct buffer *b, size_t size)
+{
+    constexpr size_t HUGE_PAGE = 2 << 20;
+    if (buffer_reserve(b, size) < 0 || size < 2 * HUGE_PAGE)
+        return;
+    const size_t skipped = ALIGN_UP((uintptr_t)b->data, HUGE_PAGE) - (uintptr_t)b->data;
+    (void)madvise(b->data + skipped, size - skipped, MADV_HUGEPAGE);
+}
+
 /* Creates all groups before it orders them, and orders them before any may start. */
 static void put_groups(struct script *s, bool are_named)
 {
     const struct configuration *c = &s->configuration;
-    buffer_reserve(&s->commands, 2 * c->answer->cbTexts); /* growth would copy the script */
+    reserve_script(&s->commands, 2 * c->answer->cbTexts);
     for (size_t i = 0; i < c->group_count; i++)
         if (s->is_exported[i])
             put_group(s, &c->groups[i]);
