@@ -11,6 +11,7 @@ from functools import cached_property
 
 import interfaces_meter as meter
 from interfaces_live import rows_of_live_events, rows_of_writes
+from interfaces_reconcile import rows_of_reconcilers
 from interfaces_rows import (LINEAR, Row, rows_of_all_objects, rows_of_events,
                              rows_of_many_properties, rows_of_one_object)
 from interfaces_sides import SHAPES, Cluster, Pacemaker, Peers, Shape, SingleMachine
@@ -57,6 +58,10 @@ class Bench:
             yield from rows_of_live_events(self.cluster, self.peers)
             yield from rows_of_writes(self.cluster, self.peers)
 
+    def reconcile(self) -> Iterator[Row]:
+        if isinstance(self.cluster, SingleMachine):
+            yield from rows_of_reconcilers(self.cluster, self.peers)
+
     def daemons(self) -> Iterator[Row]:
         if self.shape_name == "usual":
             cluster = self.single_machine(self.size // 10, Shape(agent="daemon"))
@@ -68,7 +73,7 @@ class Bench:
             yield from rows_of_many_properties(cluster, Peers(cluster, self.size))
 
 
-PARTS = ["reads", "changes", "daemons", "properties"]
+PARTS = ["reads", "changes", "reconcile", "daemons", "properties"]
 
 
 def main() -> None:
@@ -91,10 +96,13 @@ def main() -> None:
                 if not re.search(arguments.only, row.name):
                     continue
                 ours, *theirs = meter.least_in_turns(row.measure, *([row.peer.measure] if row.peer else []))
-                line = f"{row.name:42}{ours * 1000:9.1f}"
+                scale = 1 if row.is_count else 1000
+                line = f"{row.name:42}{ours * scale:9.1f}"
                 if row.peer or row.name in first_costs:
                     name, other = (row.peer.name, theirs[0]) if row.peer else ("linear growth", first_costs[row.name] * size)
-                    line += f"  {name:26}{other * 1000:9.1f}{ours / other:7.2f}{row.target:7.2f}" + "  MISSED" * (ours / other > row.target)
+                    line += f"  {name:26}{other * scale:9.1f}{ours / other:7.2f}{row.target:7.2f}"
+                    # A count over a time can have one more at its edge.
+                    line += "  MISSED" * ((ours - row.is_count) / other > row.target)
                 first_costs.setdefault(row.name, ours / size)
                 print(line, flush=True)
 

@@ -86,11 +86,8 @@ def rows_of_writes(c: Cluster, peers: Peers) -> Iterator[Row]:
     yield Row("resource set", command(c.argv("resource", "set", name), c.pids, "Description="),
               etcdctl, HALF)
 
-    port = peers.url.rpartition(":")[2]
-    setup = (f"import etcd3\ne = etcd3.client('127.0.0.1', {port}, "
-             "grpc_options=[('grpc.enable_http_proxy', 0)])\ne.status()")
     etcd3 = Peer("python-etcd3 put",
-                 meter.expression(setup, repeated("e.put('/w', v)"), WRITES, peers.etcd))
+                 meter.expression(peers.etcd3, repeated("e.put('/w', v)"), WRITES, peers.etcd))
     calls = {"set_value()": "c.set_value('Bench', 'Value', v)",
              "set_common()": f"c.resources[{name!r}].set_common({{'Description': v}})",
              "set()": f"c.resources[{name!r}].set({{'Value0': v}})"}

@@ -29,6 +29,7 @@ class Row(NamedTuple):
     measure: meter.Measure
     peer: Optional[Peer]  # without one, the row is compared with itself at the smallest size
     target: float
+    is_count: bool = False  # the figures are numbers, and not seconds
 
 
 def ranged_read(c: Cluster, peers: Peers, prefix: str) -> Peer:

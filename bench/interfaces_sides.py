@@ -65,11 +65,15 @@ class Cluster:
     def revision(self) -> int:
         return int(json.loads(subprocess.check_output(self.argv("status", "--format", "json")))["revision"])
 
+    def start_web_server(self, stack: ExitStack) -> "tuple[str, subprocess.Popen[bytes]]":
+        address = f"127.0.0.1:{meter.free_port()}"
+        server = meter.start_server(stack, *self.argv("serve", "--listen", address))
+        meter.until(lambda: meter.succeeds(*curl(f"http://{address}/metrics", "--fail")),
+                    "clusport serve")
+        return f"http://{address}", server
+
     def serve(self) -> None:
-        port = meter.free_port()
-        self.url = f"http://127.0.0.1:{port}"
-        self.server = meter.start_server(self.stack, *self.argv("serve", "--listen", f"127.0.0.1:{port}"))
-        meter.until(lambda: meter.succeeds(*curl(f"{self.url}/metrics", "--fail")), "clusport serve")
+        self.url, self.server = self.start_web_server(self.stack)
 
     def http(self, path: str, is_complete: meter.Check) -> meter.Measure:
         return meter.command(curl(self.url + path), [*self.pids, self.server.pid], is_complete)
@@ -187,6 +191,9 @@ class Peers:
                                         "--initial-advertise-peer-urls", peer_url, "--initial-cluster", f"default={peer_url}").pid]
         self.redis = [meter.start_server(cluster.stack, "redis-server", "--port", "0", "--unixsocket", f"{folder}/redis", "--save", "").pid]
         self.etcdctl = ["etcdctl", "--endpoints", self.url]
+        self.etcd3 = (f"import etcd3\ne = etcd3.client('127.0.0.1', {self.url.rpartition(':')[2]}, "
+                      "grpc_options=[('grpc.enable_http_proxy', 0), "
+                      "('grpc.max_receive_message_length', -1)])\ne.status()")
         self.redis_cli = ["redis-cli", "-s", f"{folder}/redis"]
         self.redis_py = f"import redis, hiredis\nr = redis.Redis(unix_socket_path='{folder}/redis', decode_responses=True)\nr.ping()"
         meter.until(lambda: meter.succeeds(*self.redis_cli, "ping") and meter.succeeds(*curl(f"{self.url}/health", "--fail")), "the peers")
@@ -210,6 +217,10 @@ class Peers:
         """Returns the value of a resource."""
         return json.dumps({**self.identify(number), "state": "Online", "detail": "", **more},
                           ensure_ascii=False)
+
+    def revision(self) -> int:
+        answer = subprocess.check_output([*self.etcdctl, "get", "/", "--write-out", "json"])
+        return int(json.loads(answer)["header"]["revision"])
 
     def fill_etcd(self, pairs: list[tuple[str, str]]) -> None:
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
