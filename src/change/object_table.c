@@ -72,9 +72,27 @@ static void put_number_value(struct buffer *out, uint64_t number, bool is_signed
     object_table_put_number(out, is_negative ? -number : number);
 }
 
+/* A large answer has hundreds of thousands of these, so each takes its room at once. */
+static void put_text_property(struct buffer *out, const char *name, const char *text)
+{
+    static_assert(PROPERTY_SZ == 3);
+    const size_t name_size = strlen(name) + 1, text_size = strlen(text) + 1;
+    const size_t size = strlen("3:=") + name_size + text_size;
+    if (buffer_reserve(out, size) < 0)
+        return;
+    char *at = mempcpy(mempcpy(out->data + out->size, "3:", 2), name, name_size);
+    *at++ = '=';
+    memcpy(at, text, text_size);
+    out->size += size;
+}
+
 void object_table_put_property(struct buffer *out, const struct property *p)
 {
     const char *texts = p->data;
+    if (p->format == PROPERTY_SZ) {
+        put_text_property(out, p->name, texts);
+        return;
+    }
     append_decimal(out, p->format, ':');
     object_table_put_text(out, p->name);
     switch (p->format) {
