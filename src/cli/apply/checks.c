@@ -125,11 +125,13 @@ static int check_planned_state(struct plan *p, const struct plan_object *planned
     json_t *preview = fetch_preview(o->handle, request, NULL, &error);
     if (!preview && is_leftover_gone(planned, error))
         return 0;
-    /* The request waits for an earlier one, and its preview does not. */
-    return !preview && error == ERROR_INVALID_STATE &&
-                   is_group_in_motion(p, planned->group ? planned->group : planned)
-               ? 0
-               : judge_planned_request(p, preview, error, USE_FOR_STATE, what);
+    if (!preview && error == ERROR_INVALID_STATE) {
+        /* The request waits for an earlier one, and its preview does not. */
+        if (is_group_in_motion(p, planned->group ? planned->group : planned))
+            return 0;
+        preview = fetch_preview(o->handle, request, NULL, &error); /* the query lost the reason */
+    }
+    return judge_planned_request(p, preview, error, USE_FOR_STATE, what);
 }
 
 /* ---- objects ---- */
