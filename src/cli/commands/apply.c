@@ -23,6 +23,7 @@
 /* `clusport apply` makes groups equal to files. cli/apply/plan.h has the map of its parts. */
 
 constexpr DWORD DEFAULT_MIN_UPTIME_MS = 5000;
+constexpr DWORD SETTLING_MS = 15000;
 
 /* ---- refusals of a whole plan ---- */
 
@@ -91,7 +92,23 @@ static int refuse_interruptions(struct cli *cli, const json_t *plan)
 
 /* ---- the command ---- */
 
-static int make_checked_plan(struct plan *p)
+/* Pacemaker needs some seconds to tell whether a changed setting restarts a resource at all. Only a
+ * resource that is still unsettled after that is a difference. A real run waits later anyway. */
+static void await_settled_resources(struct plan *p, const struct deadline *deadline)
+{
+    const struct deadline end = deadline_after(MIN(deadline_left(deadline), SETTLING_MS));
+    PLAN_FOREACH (r, p->resources) {
+        const CLUSPORT_WAIT wait = {.cbSize = sizeof(wait),
+                                    .dwType = CLUSTER_OBJECT_TYPE_RESOURCE,
+                                    .pszName = r->present ? r->present->name : NULL,
+                                    .dwGoal = ClusportGoalOnline};
+        if (r->is_settling)
+            r->is_settling =
+                ClusportWait(p->cli->cluster, &wait, deadline_left(&end)) != ERROR_SUCCESS;
+    }
+}
+
+static int make_checked_plan(struct plan *p, const struct deadline *deadline)
 {
     int exit_code = plan_find_differences(p);
     if (exit_code == 0)
@@ -102,6 +119,8 @@ static int make_checked_plan(struct plan *p)
         exit_code = plan_check(p);
     if (exit_code != 0)
         return exit_code;
+    if (p->cli->request.is_dry_run)
+        await_settled_resources(p, deadline);
     plan_restarts(p);
     plan_make_steps(p);
     exit_code = plan_derive_actions(p);
@@ -190,7 +209,7 @@ static int run_apply(struct cli *cli, int argc, char **argv)
     if (exit_code != 0)
         return exit_code;
     _cleanup_(apply_plan_fini) struct plan plan = {cli, &wanted, chosen};
-    exit_code = make_checked_plan(&plan);
+    exit_code = make_checked_plan(&plan, &deadline);
     return exit_code ? exit_code : show_and_follow_plan(&plan, &deadline);
 }
 
