@@ -14,7 +14,7 @@
 #define MAX_READERS 2000
 #define MAX_OTHERS 1000  /* connections beside those of the readers */
 #define OWN_FILES 128    /* for listeners, and connections to the service */
-#define READER_FILES 3   /* a reader's connection, its wake-up, and one to spare */
+#define READER_FILES 3   /* a reader's connection, and the two sockets of its port */
 #define REQUEST_MS 10000 /* longest time from a connection to the end of its request */
 
 static struct {

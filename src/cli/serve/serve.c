@@ -106,10 +106,10 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     complain_without_waiting();
     const int max_connections = connections_set_limits();
     _cleanup_close_ int end = eventfd(0, EFD_CLOEXEC); /* is readable from the signal on */
-    if (end < 0 || !passwords_watch() || !balancer_start(cli) || !metrics_start(cli, end) ||
-        !streams_start(cli->host || cli->name))
+    if (end < 0 || !passwords_watch() || !balancer_start(cli) || !metrics_start(cli, end))
         return cli_fail(cli, 0, "cannot start: %s", strerror(errno));
     local_user_allow(&a->allowed);
+    streams_configure(end, cli->host || cli->name);
     shared_ports_configure(end);
 
     struct http_listener listeners[MAX_LISTENERS] = {0};

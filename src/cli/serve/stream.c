@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/serve/stream.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/epoll.h>
 #include <sys/socket.h>
 
 #include "base/buffer.h"
@@ -12,15 +12,14 @@
 #include "base/macro.h"
 #include "cli/requests/deadline.h"
 #include "cli/serve/connections.h"
-#include "cli/session/outages.h"
 #include "cli/text/text.h"
 
 #define STALLED_S 30 /* a reader that accepts nothing for this long is closed */
 /* This is well below the timeout of a request: with libmicrohttpd 1.0 that applies to streams too,
  * and would close an idle one. */
 #define HEARTBEAT_MS 2500
-/* A port that passes over stored changes without a match keeps waiting, so its position is
- * polled. */
+/* A port that passes over stored changes without a match does not become readable, so its position
+ * is polled. */
 #define CATCH_UP_MS 50
 #define BLOCK_SIZE 8192
 #define SOCKET_BUFFER (64 << 10) /* the kernel would keep megabytes for each reader that stalls */
@@ -28,8 +27,7 @@
 struct stream {
     HCLUSTER cluster;
     HCHANGE port;
-    int socket;
-    bool is_socket_watched;
+    int port_fd, socket;
     char history[32];
     bool is_in_snapshot;
     bool awaits_states;          /* the port holds its snapshot back */
@@ -42,28 +40,14 @@ struct stream {
 };
 
 static struct {
-    int hangups; /* an epoll of the streams' sockets, each with its port */
+    int end;
     bool is_cluster_elsewhere;
 } streams;
 
-/* A stream waits in its port, because the port's descriptor would cost each event a detour through
- * another thread. So this thread ends that wait when the client leaves, or when the server shuts
- * the socket down. If the stream has ended already, the handle is merely invalid. */
-static void *close_ports_of_hangups(void *unused)
+void streams_configure(int end, bool is_cluster_elsewhere)
 {
-    for (struct epoll_event hangup;;)
-        if (epoll_wait(streams.hangups, &hangup, 1, -1) == 1)
-            CloseClusterNotifyPort(hangup.data.ptr);
-    return unused;
-}
-
-bool streams_start(bool is_cluster_elsewhere)
-{
-    pthread_t thread; /* it ends only with the program */
+    streams.end = end;
     streams.is_cluster_elsewhere = is_cluster_elsewhere;
-    streams.hangups = epoll_create1(EPOLL_CLOEXEC);
-    return streams.hangups >= 0 && start_thread(&thread, close_ports_of_hangups, NULL) &&
-           pthread_detach(thread) == 0;
 }
 
 /* ---- messages: these functions append to the stream's text ---- */
@@ -168,25 +152,15 @@ static void handle_stream_notification(struct stream *s, const CLUSPORT_NOTIFICA
     append_stream_event(s, n);
 }
 
-/* Waits for a notification. A client that has closed only its own direction still gets the events
- * before the first wait. Should the socket stay unwatched, a heartbeat finds its end. */
-static DWORD wait_for_stream_event(struct stream *s, DWORD ms, CLUSPORT_NOTIFICATION **ret)
+/* Waits until the port may have a notification, or the stream has ended. */
+static void wait_for_stream(struct stream *s, DWORD ms)
 {
-    struct epoll_event hangup = {.events = EPOLLRDHUP | EPOLLONESHOT, .data.ptr = s->port};
-    if (ms > 0 && !s->is_socket_watched)
-        s->is_socket_watched = epoll_ctl(streams.hangups, EPOLL_CTL_ADD, s->socket, &hangup) == 0;
-    return ClusportGetNotification(s->port, ms, ret);
-}
-
-/* Returns how long the next call may wait. `was_empty` is the result of the previous call. */
-static DWORD choose_stream_wait(const struct stream *s, bool was_empty,
-                                const struct deadline *heartbeat)
-{
-    if (s->text.size > 0)
-        return 0;
+    struct pollfd fds[] = {
+        {s->port_fd, POLLIN, 0}, {s->socket, POLLRDHUP, 0}, {streams.end, POLLIN, 0}};
     if (s->is_catching_up)
-        return was_empty ? CATCH_UP_MS : 0;
-    return deadline_left(heartbeat);
+        ms = MIN(ms, CATCH_UP_MS);
+    poll(fds, ARRAY_SIZE(fds), (int)ms);
+    s->has_ended = fds[1].revents || fds[2].revents;
 }
 
 /* Appends the messages that the port has now. It waits only while there is none, and leaves the
@@ -194,10 +168,9 @@ static DWORD choose_stream_wait(const struct stream *s, bool was_empty,
 static void fill_stream_text(struct stream *s)
 {
     const struct deadline heartbeat = deadline_after(HEARTBEAT_MS);
-    for (bool was_empty = false; !s->has_ended && s->text.size < BLOCK_SIZE;) {
+    while (!s->has_ended && s->text.size < BLOCK_SIZE) {
         CLUSPORT_NOTIFICATION *n = TAKE_PTR(s->held);
-        const DWORD wait_ms = choose_stream_wait(s, was_empty, &heartbeat);
-        const DWORD error = n ? ERROR_SUCCESS : wait_for_stream_event(s, wait_ms, &n);
+        const DWORD error = n ? ERROR_SUCCESS : ClusportGetNotification(s->port, 0, &n);
         const bool is_marker_due = s->is_catching_up && has_caught_up(s, n);
         s->held = n;
         if ((error != ERROR_SUCCESS && error != WAIT_TIMEOUT) ||
@@ -218,9 +191,10 @@ static void fill_stream_text(struct stream *s)
         ClusportFreeNotification(TAKE_PTR(s->held));
         if (s->text.size == 0 && deadline_left(&heartbeat) == 0)
             append_stream_heartbeat(s);
-        was_empty = error == WAIT_TIMEOUT;
-        if (was_empty && s->text.size > 0)
+        if (error == WAIT_TIMEOUT && s->text.size > 0)
             return;
+        if (error == WAIT_TIMEOUT)
+            wait_for_stream(s, deadline_left(&heartbeat));
     }
 }
 
@@ -256,7 +230,7 @@ static void on_stream_ended(void *argument)
 
 /* The malloc'ed *ret_warning may be set after a failure too. */
 static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *request,
-                                HCHANGE *ret_port, char **ret_warning)
+                                HCHANGE *ret_port, int *ret_fd, char **ret_warning)
 {
     const CLUSPORT_FILTER filter = {
         .cbSize = sizeof(filter), .pszKinds = request->kinds, .pSelection = request->selection};
@@ -281,6 +255,8 @@ static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *r
     if (request->is_initial)
         error = check_stream_history(cluster, request->info.szHistory);
     if (error == ERROR_SUCCESS)
+        error = ClusportGetFd(port, ret_fd);
+    if (error == ERROR_SUCCESS)
         *ret_port = port;
     else
         CloseClusterNotifyPort(port);
@@ -291,13 +267,15 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
                              const struct stream_request *request, struct MHD_Response **ret)
 {
     HCHANGE port = NULL;
+    int port_fd = -1;
     _cleanup_free_ char *warning = NULL;
-    const DWORD error = create_stream_port(cluster, request, &port, &warning);
+    const DWORD error = create_stream_port(cluster, request, &port, &port_fd, &warning);
     if (error != ERROR_SUCCESS)
         return error;
     struct stream *s = or_exit(malloc(sizeof(*s)));
     *s = (struct stream){.cluster = cluster,
                          .port = port,
+                         .port_fd = port_fd,
                          .socket = socket_of_connection(connection),
                          .is_in_snapshot = request->is_initial,
                          .is_catching_up = true,

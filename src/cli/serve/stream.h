@@ -19,8 +19,9 @@ struct stream_request {
     CLUSPORT_SERVICE_INFO info;
 };
 
-/* Prepares all streams. Call it before the first one. Returns false with errno. */
-bool streams_start(bool is_cluster_elsewhere);
+/* Sets what applies to all streams, before the first one. They end when the descriptor `end` is
+ * readable. */
+void streams_configure(int end, bool is_cluster_elsewhere);
 /* Creates the response, which then owns the cluster handle and the reader slot. Returns
  * ERROR_SUCCESS, or the error from creating the port. */
 DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster,
