@@ -85,6 +85,16 @@ static bool returns_with_providers(const struct preview *p, const struct resourc
            will_have_providers(p, r);
 }
 
+static void preview_returning_dependents(struct preview *p)
+{
+    for (size_t i = 0; i < p->starts.count; i++) {
+        const struct resource *started = p->starts.items[i];
+        for (size_t k = 0; k < started->dependents.count; k++)
+            if (returns_with_providers(p, started->dependents.items[k]))
+                preview_start(p, started->dependents.items[k]);
+    }
+}
+
 /* Starts the resource, or the whole group if `r` is NULL. */
 static void preview_online(struct preview *p, const struct model_command *in, const struct group *g,
                            const struct resource *r)
@@ -100,12 +110,7 @@ static void preview_online(struct preview *p, const struct model_command *in, co
         preview_start(p, r);
     else
         preview_start_group(p, g);
-    for (size_t i = 0; i < p->starts.count; i++) {
-        const struct resource *started = p->starts.items[i];
-        for (size_t k = 0; k < started->dependents.count; k++)
-            if (returns_with_providers(p, started->dependents.items[k]))
-                preview_start(p, started->dependents.items[k]);
-    }
+    preview_returning_dependents(p);
 }
 
 static uint32_t preview_failure(struct preview *p, const struct resource *r)
@@ -186,6 +191,28 @@ static uint32_t preview_reconfiguration(struct preview *p, const struct model_co
     return ERR_SUCCESS;
 }
 
+/* A resource that has waited only for this provider comes back without it. */
+static uint32_t preview_removed_dependency(struct preview *p, const struct model_command *in)
+{
+    const uint32_t code = model_check(p->f->model, in);
+    if (code)
+        return code;
+    const struct resource *r = model_resource(p->f->model, in->object_id);
+    const struct resource *former = model_resource(p->f->model, in->parent_id);
+    bool returns = managed_of(p->f, r)->restarts_with_provider && r->want_online;
+    for (size_t i = 0, end; returns && i < r->providers.count; i = end) {
+        end = dependency_alternatives(r, i);
+        returns = end == i + 1 && r->providers.items[i] == former;
+        for (size_t k = i; k < end; k++)
+            returns |= r->providers.items[k] != former && will_run(p, r->providers.items[k]);
+    }
+    if (returns && begins_previewed_start(r, p)) {
+        note_previewed_start(r, p);
+        preview_returning_dependents(p);
+    }
+    return ERR_SUCCESS;
+}
+
 static uint32_t preview_command(struct preview *p, const struct model_command *in)
 {
     switch (in->kind) {
@@ -202,6 +229,8 @@ static uint32_t preview_command(struct preview *p, const struct model_command *i
         return preview_group_request(p, in);
     case COMMAND_RECONFIGURE:
         return preview_reconfiguration(p, in);
+    case COMMAND_REMOVE_DEPENDENCY:
+        return preview_removed_dependency(p, in);
     case COMMAND_EVICT_NODE:
         return ERR_CANT_EVICT_ACTIVE_NODE;
     case COMMAND_SET_MAINTENANCE_MODE:
