@@ -16,6 +16,7 @@ class Apply(Commits, Nodes):
     seeds = [2]
     kills = [3, 14]
     may_throttle = False
+    restarts_provider_in_maintenance = True
 
     def setUp(self):
         super().setUp()

@@ -87,6 +87,7 @@ class Applying:
 class Commits(Applying):
     nodes = ["node1"]
     seeds = range(1, 5)
+    restarts_provider_in_maintenance = False
 
     def test_one_export_over_another(self):
         def make(configuration):
@@ -183,9 +184,12 @@ class Commits(Applying):
         try:
             self.take_starts()
             self.assertRegex(self.apply(1, [*site(1, 1), "clusport resource offline db"]), "maintenance|unmanaged")
-            self.assertRegex(self.apply(0, site(2, 2), "--prune"), "warning: .* old properties .*: db, server")
+            said = self.apply(0, site(2, 2), "--prune")
+            at_once = ["db 2"] if self.restarts_provider_in_maintenance else []
+            self.assertRegex(said, "warning: .* old properties .*: " + ("server" if at_once else "db, server"))
+            self.assertEqual("restart 'db'" in said, bool(at_once), said)
             self.assertEqual(self.plan(3, site(2, 2), "--dry-run", "--prune")["actions"], [])
-            self.assertEqual((self.take_starts(), self.states("old")), ([], ["Online"]))
+            self.assertEqual((read(f"{self.folder}/starts").splitlines(), self.states("old")), (at_once, ["Online"]))
         finally:
             self.command("resource", "maintenance", "server", "off")
         self.apply(0, site(2, 2), "--prune")

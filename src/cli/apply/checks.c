@@ -365,11 +365,12 @@ static int check_planned_starts(struct plan *p)
 
 /* ---- parameters ---- */
 
+/* Pacemaker restarts a provider even beneath a resource in maintenance, as its preview has said. */
 static void warn_of_deferred_restarts(const struct plan *p)
 {
     json_auto_t *names = or_exit(json_array());
     PLAN_FOREACH (r, p->resources)
-        if (r->own.list && is_restart_deferred(r))
+        if (r->own.list && is_restart_deferred(r) && !r->may_restart)
             json_push(names, json_string(r->name));
     _cleanup_free_ char *some = join_some(names, FEW_NAMES);
     if (json_array_size(names) > 0)

@@ -97,8 +97,9 @@ bool loses_clause(const struct plan_object *r, bool (*leaves)(const struct plan_
 
 /* ---- maintenance ---- */
 
-/* A resource in maintenance keeps running with earlier properties, and so do its providers. These
- * properties may still need a leftover, so the group keeps its leftovers too. */
+/* A resource in maintenance and its providers only get their properties stored, because on a
+ * single machine a provider's restart would take it along. The earlier properties may still need a
+ * leftover, so the group keeps its leftovers too. */
 static void respect_maintenance(const struct plan *p, struct plan_object *g)
 {
     for (size_t i = g->members.count; i-- > 0;) {

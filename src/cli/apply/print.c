@@ -79,7 +79,7 @@ static const char *name_plan_obstacle(const struct plan_object *r)
 {
     if (r->is_unmanaged)
         return "unmanaged";
-    if (plan_action_of(r))
+    if (plan_action_of(r) || r->may_restart)
         return NULL;
     if (is_restart_deferred(r) || r->is_settling)
         return "restart-pending";
