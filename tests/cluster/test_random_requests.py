@@ -96,7 +96,8 @@ class Pacemaker(RandomRequests, SharedDisks):
             self.settle()
             standby = next(node for node in self.nodes if node != primary)
             self.inside(standby, "sh", "-c", ": >/run/behind; crm_attribute --lifetime reboot --name master-db --update 1000")
-            until(lambda: "behind" in self.attempt_command("check").stdout, "the lag")
+            until(lambda: "old data" in self.attempt_command(f"node drain {primary} --dry-run").stderr, "the lag")
+            self.attempt_command("check")  # it waits for the forecast, which records the lag
             return f"{primary} has the primary, and the replica on {standby} lags"
         try:
             yield "", begin
