@@ -45,7 +45,7 @@ def write_agent(agents: str, name: str, body: str) -> None:
 
 
 def tag_of(name: str) -> str:
-    return name.split(":")[0].split("-")[0]
+    return name.split("@")[0].split("-")[0]
 
 
 def is_fragile(name: str) -> bool:
