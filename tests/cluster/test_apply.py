@@ -5,24 +5,30 @@
 import os
 import re
 
-from applying import GROUP, ONLINE, Commits, depend
+from applying import GROUP, ONLINE, Applying, Commits, depend
 from files import write
 from harness import need, until
 from nodes import FOLDER, NODES, Nodes, lab, main
 
 
-class Apply(Commits, Nodes):
+class OnNodes(Applying, Nodes):
     nodes = NODES
-    seeds = [2]
-    kills = [3, 14]
     may_throttle = False
-    restarts_provider_in_maintenance = True
 
     def setUp(self):
         super().setUp()
         os.makedirs(f"{FOLDER}/apply", exist_ok=True)
         self.prepare(f"{FOLDER}/apply", self.environment("node2"))
 
+
+class TypicalCommits(Commits, OnNodes):
+    nodes = NODES
+    seeds = [2]
+    kills = [3, 14]
+    restarts_provider_in_maintenance = True
+
+
+class OnlyOnPacemaker(OnNodes):
     def epoch(self):
         return int(re.search(r' epoch="(\d+)"', self.inside("node1", "cibadmin", "--query", "--no-children"))[1])
 
