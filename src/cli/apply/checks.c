@@ -65,8 +65,9 @@ static void keep_previewed_actions(struct plan *p, const json_t *preview, enum p
         struct plan_object *r =
             plan_find_present(p, CLI_RESOURCE, json_text_field(action, "resource"));
         const bool is_restart = json_has_text(action, "action", "restart");
-        /* A leftover is no longer a provider by the time of the starts. */
-        if (r && r->is_leftover && use == USE_FOR_STATE && json_has_text(action, "action", "start"))
+        /* By the time of the starts, a leftover is no longer a provider, and the stops are done. */
+        if (r && (r->is_barred || (r->is_leftover && use == USE_FOR_STATE)) &&
+            json_has_text(action, "action", "start"))
             continue;
         if (r && use == USE_FOR_RESTART && is_restart)
             r->restarts_itself |= is_reconfigured(r) || !follows_previewed_provider(p, r);

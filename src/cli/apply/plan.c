@@ -4,6 +4,8 @@
 #include <errno.h>
 
 #include "base/array.h"
+#include "base/error.h"
+#include "base/expression_text.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "change/object_limits.h"
@@ -258,12 +260,34 @@ static int pair_plan_objects(struct plan *p)
 /* ---- links ---- */
 
 /* The files own an order only if they name both groups. */
+static void *find_present_provider(const void *plan, const char *name)
+{
+    return plan_find_present(plan, CLI_RESOURCE, name);
+}
+
+/* Gives a leftover the links of its expression. Returns whether it has one. */
+static bool link_present_alternatives(const struct plan *p, struct plan_object *r)
+{
+    const char *text = r->group && !r->wanted ? present_resource(r)->expression : NULL;
+    _cleanup_(expression_terms_fini) struct expression_terms terms = {};
+    if (!text ||
+        expression_text_read(text, strlen(text), find_present_provider, p, &terms) != ERR_SUCCESS ||
+        terms.count != r->present->providers.count)
+        return false;
+    for (size_t i = 0; i < terms.count; i++)
+        r->links[r->link_count++] =
+            (struct plan_link){terms.items[i].object, terms.items[i].is_alternative};
+    return true;
+}
+
 static int link_plan_object(struct plan *p, struct plan_object *o)
 {
     const struct map *all = o->group ? p->resources_by_name : p->groups_by_name;
     const size_t declared = o->wanted ? o->wanted->link_count : 0;
     const struct name_list now = o->present ? o->present->providers : (struct name_list){};
     o->links = or_exit(calloc(declared + now.count + 1, sizeof(*o->links)));
+    if (link_present_alternatives(p, o))
+        return 0;
     for (size_t i = 0; i < declared; i++) {
         const struct wanted_link *l = &o->wanted->links[i];
         struct plan_object *provider = map_get(all, l->provider->name);
