@@ -137,7 +137,8 @@ class Reconcilers:
             sides = [(side, follower), self.start_peer(stack)]
             rounds = [[make_change(*each, self.cluster.size) for each in sides]
                       for _ in range(CHANGES)]
-        return [Change(*map(min, zip(*changes))) for changes in zip(*rounds)]
+        return [Change(min(c.cost for c in changes), min(c.delay for c in changes))
+                for changes in zip(*rounds)]
 
     def cost_among(self, count: int) -> float:
         """Returns what a change in one group adds to the time of the servers and of all clients."""
@@ -156,13 +157,14 @@ class Reconcilers:
                 time.sleep(max(end - time.monotonic(), 0))
                 return seconds + meter.cpu_seconds(pids)
 
-            return statistics.median(cost_of_window(CROWD_CHANGES) - cost_of_window(0)
-                                     for _ in range(CROWD_ROUNDS)) / CROWD_CHANGES
+            costs = [cost_of_window(CROWD_CHANGES) - cost_of_window(0) for _ in range(CROWD_ROUNDS)]
+        return statistics.median(costs) / CROWD_CHANGES
 
     def idle_calls(self, *options: str) -> float:
         with ExitStack() as stack:
             self.start(stack, [None], *options)
-            return count_idle_calls(self.cluster)
+            calls = count_idle_calls(self.cluster)
+        return calls
 
 
 def count_idle_calls(c: SingleMachine) -> float:
@@ -187,7 +189,8 @@ def count_calls_of_port(c: SingleMachine, *options: str) -> float:
         port = Follower(stack)
         port.spawn(c.argv("watch", "--filter", "port.*", "--exec", "cat", *options))
         port.read_through(b"port.current")
-        return count_idle_calls(c)
+        calls = count_idle_calls(c)
+    return calls
 
 
 def rows_of_interface(r: Reconcilers, idle_port: Peer) -> Iterator[Row]:
