@@ -86,7 +86,7 @@ static bool is_large_number(const struct listed_property *p)
 }
 
 /* Neighbours mostly have the same common properties, except for the last one, which is the name.
- * This says where the document has the others of the previous object, so that they can be copied. */
+ * This says where the document has the others of the previous object, for a copy. */
 struct written_properties {
     const char *list; /* NULL before the first object */
     size_t list_size, json_at, json_size;
