@@ -275,7 +275,7 @@ static void test_every_operation(void **)
                 round_trip(op, RPC_OUT);
             }
         }
-    assert_int_equal(count, 221);
+    assert_int_equal(count, 222);
     assert_null(rpc_interface_op(&rpc_cmrp, 80));
     assert_null(rpc_interface_op(&rpc_cmrp, 60000));
 }
