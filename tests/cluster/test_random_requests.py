@@ -64,6 +64,7 @@ class Pacemaker(RandomRequests, SharedDisks):
 
     @contextlib.contextmanager
     def hazard_of(self, seed):
+        self.provocation = None
         self.hazard = (self.no_hazard, self.held_disk, self.lagging_replica)[seed % 3]
         try:
             with self.hazard() as drawn:
@@ -84,6 +85,7 @@ class Pacemaker(RandomRequests, SharedDisks):
                 stack.callback(self.hold(node, self.device, "os.O_RDWR"))
                 os.close(os.open(HELD, os.O_CREAT))
                 stack.callback(os.unlink, HELD)
+                self.provocation = Request("resource restart data")
                 return f"a process on {node} has the disk open for writing"
             yield f"'Physical Disk' Device={self.device} Directory=/run/data", begin
 
@@ -98,6 +100,7 @@ class Pacemaker(RandomRequests, SharedDisks):
             self.inside(standby, "sh", "-c", ": >/run/behind; crm_attribute --lifetime reboot --name master-db --update 1000")
             until(lambda: "old data" in self.attempt_command(f"node drain {primary} --dry-run").stderr, "the lag")
             self.attempt_command("check")  # it waits for the forecast, which records the lag
+            self.provocation = Request(f"node drain {primary}")
             return f"{primary} has the primary, and the replica on {standby} lags"
         try:
             yield "", begin

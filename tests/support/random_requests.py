@@ -196,6 +196,7 @@ class RandomRequests:
     seeds: range
     steps: int
     set_restarts: bool  # whether a changed parameter restarts its resource at once
+    provocation: Request | None = None  # the hazard must make a guard refuse this
 
     def prepare(self, log: str, environment: dict[str, str]) -> None:
         self.log, self.variables = write(log), environment
@@ -315,6 +316,8 @@ class RandomRequests:
                 self.assertTrue(self.play_request(site, self.draw_apply(site, "online")))
                 self.story.append(begin_hazard())
                 self.take_log()
+                if self.provocation:
+                    self.assertFalse(self.play_request(site, self.provocation))
                 for _ in range(self.steps):
                     self.play_request(site, self.draw_request(site), chance.random() < 0.15)
             finally:
