@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/carry_out.h"
 
+#include "cli/apply/checks.h"
 #include "cli/apply/compare.h"
 #include "cli/apply/effects.h"
 #include "cli/apply/requests.h"
@@ -145,8 +146,10 @@ static int take_steps(const struct applying *a, size_t first, size_t end)
         if (is_step_due(&steps[i]))
             objects[due.count++] = steps[i].o;
     switch (steps[first].kind) {
-    case STEP_CREATE:
-        return request_creations(a, due);
+    case STEP_CREATE: {
+        const int exit_code = request_creations(a, due);
+        return exit_code != 0 ? exit_code : plan_check_new_addresses(a->plan);
+    }
     case STEP_RECONFIGURE:
         return request_parameters(a, due);
     case STEP_AWAIT_ONLINE:

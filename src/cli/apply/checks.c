@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/checks.h"
 
+#include "base/error.h"
 #include "base/text.h"
 #include "cli/apply/effects.h"
 #include "cli/objects/last_error.h"
@@ -119,6 +120,39 @@ static bool is_group_in_motion(const struct plan *p, const struct plan_object *g
     return state && strcmp(json_string_value(state), "Pending") == 0;
 }
 
+static bool is_planned_address(const struct plan_object *r)
+{
+    const char *type = r->wanted ? r->wanted->type : present_resource(r)->type;
+    return text_equal(type, "IP Address") || text_equal(type, "ocf:heartbeat:IPaddr2") ||
+           text_equal(type, "ocf:heartbeat:IPaddr");
+}
+
+/* The guard judges a preview without the plan's stops and changes. */
+static bool may_free_an_address(const struct plan *p)
+{
+    PLAN_FOREACH (r, p->resources)
+        if (r->present && is_planned_address(r) && (r->stops || r->own.list))
+            return true;
+    return false;
+}
+
+int plan_check_new_addresses(struct plan *p)
+{
+    if (may_free_an_address(p))
+        return 0;
+    PLAN_FOREACH (r, p->resources) {
+        if (r->present || !r->starts || !is_planned_address(r))
+            continue;
+        DWORD error = ERROR_SUCCESS;
+        _cleanup_object_ struct cli_object o = cli_object_find(p->cli->cluster, r->kind, r->name);
+        json_auto_t *preview =
+            o.handle ? fetch_preview(o.handle, ClusportRequestOnline, NULL, &error) : NULL;
+        if (!preview && error == ERR_CLUSTER_IPADDR_IN_USE)
+            return cli_fail(p->cli, error, "cannot start resource '%s'", r->name);
+    }
+    return 0;
+}
+
 static int check_planned_state(struct plan *p, const struct plan_object *planned,
                                const struct cli_object *o, CLUSPORT_REQUEST request)
 {
@@ -128,6 +162,8 @@ static int check_planned_state(struct plan *p, const struct plan_object *planned
                        object_type_word(o->type), o->name);
     json_t *preview = fetch_preview(o->handle, request, NULL, &error);
     if (!preview && is_leftover_gone(planned, error))
+        return 0;
+    if (!preview && error == ERR_CLUSTER_IPADDR_IN_USE && may_free_an_address(p))
         return 0;
     if (!preview && error == ERROR_INVALID_STATE) {
         /* The request waits for an earlier one, and its preview does not. */

@@ -8,4 +8,7 @@
  * read-only user that is less, and nothing restarts. Returns 0, or an exit code after a message. */
 [[nodiscard]] int plan_check(struct plan *p);
 
+/* A new address can be previewed only once it exists. Call this before anything is stopped. */
+[[nodiscard]] int plan_check_new_addresses(struct plan *p);
+
 #endif

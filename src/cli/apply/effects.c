@@ -306,7 +306,9 @@ static void plan_restarts_of_group(const struct plan *p, const struct plan_objec
         r->links_late = r->changes_links && r->is_up && !has_all_clauses_with(r, is_ready_provider);
         r->is_held = r->restarts && (r->runs || r->is_leftover) &&
                      (r->links_late || loses_clause_to(r, is_held_back));
-        const bool is_in_the_way = r->has_successor || loses_clause_to(r, is_interrupted);
+        /* A leftover that is down would come back with a provider that the plan retries. */
+        const bool is_in_the_way =
+            !r->is_up || r->has_successor || loses_clause_to(r, is_interrupted);
         if (r->is_pruned)
             r->stops_early =
                 must_stop_for_deletion(r) && (is_in_the_way || (g->stops && g->wanted));

@@ -236,6 +236,10 @@ static DWORD send_planned_start(const struct plan_object *o, const struct cli_ob
 {
     const CLUSPORT_CHANGE start = {sizeof(start), ClusportChangeOnline};
     const DWORD r = ClusportRequest(open->handle, &start, CLUSPORT_NO_OTHER_GROUPS, NULL);
+    /* The plan has stopped this address only to restart it, so it makes no new pair. */
+    if (r == ERR_CLUSTER_IPADDR_IN_USE && o->is_held && !o->own.list)
+        return ClusportRequest(open->handle, &start,
+                               CLUSPORT_NO_OTHER_GROUPS | CLUSPORT_ACCEPT_DATA_LOSS, NULL);
     if (r != ERR_CLUSTER_INCOMPATIBLE_VERSIONS || (o->group ? o->group : o)->follows_stopped)
         return r;
     return o->group ? OnlineClusterResource(open->resource) : OnlineClusterGroup(open->group, NULL);

@@ -98,6 +98,37 @@ class Addresses(CliTest):
         self.do("resource set second Address=192.0.2.4", "resource restart second --wait")
         self.assertEqual([each for each in self.problems() if "192.0.2.1" in each], [])
 
+    def apply(self, *lines):
+        return run("apply", "--prune", "--min-uptime", "0", "-", input="\n".join([*lines, "# end"]))
+
+    def test_apply_hands_an_address_to_another_group(self):
+        both = [line for name in ("blue", "green") for line in (
+            f"clusport group create {name}s", f"clusport resource create {name} --group {name}s --type 'IP Address' Address=192.0.2.1")]
+        for on, off in ("blue", "green"), ("green", "blue"):
+            result = self.apply(*both, f"clusport group online {on}s", f"clusport group offline {off}s")
+            self.assertEqual((result.returncode, self.show(on)["state"]), (0, "Online"), result.stderr)
+
+    def test_apply_restarts_one_of_an_existing_pair(self):
+        def site(version, *lines):
+            return ["clusport group create web", "clusport group online web",
+                    f"clusport resource create base --group web --type 'Generic Application' 'CommandLine=sleep 900{version}'",
+                    "clusport resource create second --group web --type 'IP Address' Address=192.0.2.1", *lines]
+        self.assertEqual(self.apply(*site(1, "clusport resource depend second base")).returncode, 0)
+        self.do("group create other", "resource create first --group other --type 'IP Address' Address=192.0.2.1",
+                "resource online first --accept-data-loss --wait")
+        result = self.apply(*site(2, "clusport resource create between --group web --type ocf:heartbeat:Dummy",
+                                  "clusport resource depend between base", "clusport resource depend second between"))
+        self.assertEqual((result.returncode, self.show("second")["state"]), (0, "Online"), result.stderr)
+        self.do("group offline web --wait")
+
+    def test_apply_stops_nothing_for_an_address_that_is_taken(self):
+        self.start("first", "Address=192.0.2.1")
+        group = ["clusport group create web", "clusport group online web"]
+        self.apply(*group, "clusport resource create old --group web --type 'Generic Application' 'CommandLine=sleep 9000'")
+        result = self.apply(*group, "clusport resource create new --group web --type 'IP Address' Address=192.0.2.1")
+        self.assertEqual((result.returncode, self.show("old")["state"]), (1, "Online"), result.stderr)
+        self.do("group offline web --wait")
+
     def test_a_single_machine_has_no_cib_to_preview(self):
         result = run("preview", "-", input="<cib><configuration/></cib>")
         self.assertEqual((result.returncode, result.stdout), (1, ""))
