@@ -26,6 +26,17 @@ static int is_script_entry(const struct dirent *entry)
     return fnmatch("*.sh", entry->d_name, FNM_PERIOD) == 0;
 }
 
+static bool has_visible_entry(const char *directory)
+{
+    DIR *d = opendir(directory);
+    const struct dirent *entry = NULL;
+    while (d && (entry = readdir(d)) && entry->d_name[0] == '.')
+        continue;
+    if (d)
+        closedir(d);
+    return !d || entry;
+}
+
 /* No entry is skipped because it cannot be read: its groups would seem to have left the files. */
 static int read_wanted_directory(struct wanted *w, const char *directory)
 {
@@ -33,6 +44,11 @@ static int read_wanted_directory(struct wanted *w, const char *directory)
     const int count = scandir(directory, &entries, is_script_entry, alphasort);
     if (count < 0)
         return cli_fail(w->cli, 0, "cannot read %s: %s", directory, strerror(errno));
+    if (count == 0 && w->may_be_empty && has_visible_entry(directory))
+        return cli_usage(w->cli,
+                         "the directory %s has no *.sh file, and subdirectories are not read; if "
+                         "it has no groups, add a *.sh file with only the line \"# end\"",
+                         directory);
     if (count == 0)
         cli_note(w->cli, "the directory %s has no *.sh file", directory);
     const char *slash = directory[strlen(directory) - 1] == '/' ? "" : "/";

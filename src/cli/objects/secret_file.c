@@ -27,16 +27,19 @@ static int read_secret_item(const struct cli *cli, const char *name, const char 
     const int exit_code = input_file_read(cli, path, MAX_SECRET_MIB, &contents);
     if (exit_code != 0)
         return exit_code;
-    if (contents.size == 0) /* a failed download leaves such a file */
-        return cli_usage(cli, "%s is empty; to remove the secret, write %s= instead",
-                         input_file_name(path), name);
     const int r = file_text_decode(contents.data, contents.size, &text);
     or_exit(r == -ENOMEM ? NULL : &contents);
     size_t length = r == 0 ? strlen(text) : 0;
     if (r < 0 || !text_is_utf8(text, length))
         return cli_usage(cli, "%s is not a text in UTF-8", input_file_name(path));
-    length -= length > 0 && text[length - 1] == '\n';
-    length -= length > 0 && text[length - 1] == '\r';
+    size_t kept = 0;
+    for (size_t i = 0; i < length; i++) /* Windows line ends would stay in the items of a list */
+        if (text[i] != '\r' || (text[i + 1] != '\n' && text[i + 1] != '\0'))
+            text[kept++] = text[i];
+    length = kept - (kept > 0 && text[kept - 1] == '\n');
+    if (length == 0) /* a failed download leaves such a file, and so does echo "$UNSET" */
+        return cli_usage(cli, "%s is empty; to remove the secret, write %s= instead",
+                         input_file_name(path), name);
     *ret = formatted_text("%s=%.*s", name, (int)length, text);
     return 0;
 }

@@ -240,6 +240,7 @@ class Files(Machine):
     def test_limits(self):
         self.assertIn("more than 64 MiB", self.refused(1, "apply", "/dev/zero"))
         self.assertIn("has no *.sh file", self.refused(2, "apply", self.folder))
+        self.assertIn("subdirectories are not read", self.refused(2, "apply", "--dry-run", "--scope", "*", "/usr"))
         self.assertIn("at most 16384 objects", self.apply(1, [f"clusport group create g{i}" for i in range(17000)]))
         self.assertIn("at most 4096", self.apply(2, [GROUP, "clusport group set web --unchecked" + " a=1" * 5000]))
 

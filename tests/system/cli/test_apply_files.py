@@ -115,7 +115,7 @@ class Secrets(Machine):
         path = write(f"{self.folder}/a=b", f"A={SECRET}\n'B=2 3'\n")
         self.do("group create web", f"{APP[9:]} --secret-file Environment={path} --secret-file=CommandLine={path}")
         self.assertEqual(self.value(), [f"A={SECRET}", "B=2 3"])
-        for data, value in (b"a", "a"), (b" a\n\n", " a\n"), (b"\xef\xbb\xbfa\r\n", "a"), ("\u00e4\r\n".encode("utf-16"), "\u00e4"):
+        for data, value in (b"a", "a"), (b"a\r\nb\r\n", "a\nb"), (b" a\n\n", " a\n"), (b"\xef\xbb\xbfa\r\n", "a"), ("\u00e4\r\n".encode("utf-16"), "\u00e4"):
             with open(path, "wb") as file:
                 file.write(data)
             self.do(f"resource set app --unchecked --secret-file password={path}")
