@@ -341,7 +341,8 @@ def reconcile(handler: Handler, *, objects: GivenObjects = None, groups: Names =
     every    seconds after which the handler is called again without a change. That repairs a
              receiver that has lost its data
     limit    with `once_per_cluster`, the seconds that a call may take, as for watch(). A longer
-             call is not interrupted
+             call is not interrupted. Without `once_per_cluster` nothing reports a call that
+             hangs, so give each request in the handler a timeout
     """
     _reconcile.check_handler(handler)
     with Cluster(socket, name=cluster) as opened:

@@ -94,7 +94,7 @@ class StatePort:
                             resources=answer.of_kind("resource", ObjectState),
                             revision=answer.objects.revision, turn=answer.objects.turn)
 
-    def finish(self, error: Optional[Exception] = None) -> None:
+    def finish(self, error: Optional[BaseException] = None) -> None:
         """The status shows only the exception's type, because its message may have a secret."""
         if error is not None:
             logging.getLogger("clusport").error(
@@ -107,6 +107,8 @@ def check_handler(handler: object) -> None:
     """Without this check, the TypeError of each call would be logged and retried forever."""
     if not callable(handler):
         raise TypeError(f"the handler must be callable, not {handler!r}")
+    if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise TypeError("the handler has a `yield`, so a call would not run it")
 
 
 def _refuse_awaitable(result: object) -> None:
@@ -143,6 +145,11 @@ async def _await_readable(fd: int) -> None:
         loop.remove_reader(fd)
 
 
+def _is_task_cancelled() -> bool:
+    """Python tells that from 3.11 on."""
+    return bool(getattr(asyncio.current_task(), "cancelling", lambda: True)())
+
+
 async def run_async(port: StatePort, handler: Handler) -> NoReturn:
     while True:
         await _await_readable(port.fileno())
@@ -152,6 +159,10 @@ async def run_async(port: StatePort, handler: Handler) -> NoReturn:
             result = handler(state)
             if inspect.isawaitable(result):
                 await result
+        except asyncio.CancelledError as error:
+            if _is_task_cancelled():
+                raise
+            port.finish(error)  # the handler has awaited something that was cancelled
         except Exception as error:
             port.finish(error)
         else:

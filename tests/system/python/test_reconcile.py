@@ -94,6 +94,7 @@ class Reconcile(CliTest):
         self.assertEqual(self.json("reader", "list")["readers"][0]["state"], "free")
 
     def test_mistakes_are_refused(self):
+        self.assertRaisesRegex(TypeError, "yield", clusport.reconcile, lambda state: (yield))
         async def asynchronous(_):
             pass
 
@@ -113,6 +114,8 @@ class Reconcile(CliTest):
                 calls.append(state)
                 if len(calls) == 1:
                     raise OSError("the first call fails")
+                if len(calls) == 2 and sys.version_info >= (3, 11):  # as after awaiting a cancelled task
+                    raise asyncio.CancelledError
                 await states.put(state)
 
             task = asyncio.create_task(clusport.reconcile_async(handler, once_per_cluster="dns"))
