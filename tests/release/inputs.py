@@ -20,6 +20,7 @@ READERS = {
     "*meson.build tests/compat/release/released": "*",
     "README.md CHANGELOG.md": PACKAGES,
     "docs/COMPATIBILITY.md docs/PACEMAKER.md": "cluster* machines.*",
+    "docs/GIT.md docs/TROUBLESHOOTING.md": "cluster*",
     "docs/FIRST-STEPS.md": "servers.*",
     "*.md": "",
     "docs/man/clusport-serve.1.md": f"{PACKAGES} release.* servers.*",
