@@ -32,7 +32,8 @@ def package_files(folder):
 
 def install(folder):
     # The database of rpm is empty on Debian, so it cannot check dependencies.
-    command = "rpm --upgrade --replacepkgs --nodeps" if IS_RPM else "apt-get install --reinstall --yes --no-install-recommends --no-remove"
+    command = ("rpm --upgrade --replacepkgs --oldpackage --nodeps" if IS_RPM else
+               "apt-get install --reinstall --allow-downgrades --yes --no-install-recommends --no-remove")
     return shell(f"{command} {' '.join(package_files(folder))}", 5 * LIMIT)
 
 
@@ -104,6 +105,28 @@ class Packages(CliTest):
         m = self.boot_old_packages()
         install(NEW)
         self.check_data()
+        m.shut_down()
+
+    def test_going_back(self):
+        """Follows "Going back" in docs/INSTALL.md. tests/compat/release/going_back.py uses more features."""
+        m = self.boot_old_packages()
+        pid = shell("pgrep -x sleep")
+        watch = self.spawn_program("clusport", "watch", "--since", "0", "--format", "json")
+        hook = ("clusport watch --once-per-cluster tickets --since 0 --filter group.added --group 'mark-*' "
+                "--count 1 --exec 'echo $CLUSPORT_NAME'")
+        commits = []
+        for number, folder in enumerate((NEW, OLD, NEW)):
+            shell(f"clusport group create mark-{number}")
+            install(folder)
+            self.assertEqual(shell(hook), f"mark-{number}\n")
+            self.assertEqual(shell("pgrep -x sleep"), pid, "the application was restarted")
+            commits.append(json.loads(shell("clusport version --format json"))["service_commit"])
+            if folder == NEW:
+                shell("clusport reconcile --group g --once-per-cluster dns --count 1 --exec true")
+        self.assertNotIn(commits[1], (commits[0], commits[2]), "the old service did not run")
+        self.check_data()
+        last = json.loads(shell("clusport status --format json"))["revision"]
+        self.assertEqual(self.read_revisions(watch, last), list(range(1, last + 1)))
         m.shut_down()
 
     def test_life(self):
