@@ -14,7 +14,7 @@ from pathlib import Path
 
 from commands import DUMMY, USER, CommandTest, open_url, run, run_shell
 from files import read, write
-from harness import BUILD, CLUSPORT, LIMIT, SOURCE, main, until
+from harness import CLUSPORT, LIMIT, SOURCE, main, until
 
 
 class CommandLine(CommandTest):
@@ -530,7 +530,12 @@ class CommandLine(CommandTest):
         self.await_state("online", self.group, "group")
 
     def test_events_are_documented(self):
-        fields, kinds = (set(re.findall(r"^\.B (\S+)$", part, re.M)) for part in read(f"{BUILD}/docs/man/clusport-events.7").split(".SH KINDS"))
+        """Real events have the fields of their kind's sample, except those that only some events have."""
+        section = read(f"{SOURCE}/docs/man/clusport-events.7.md").split("\n## FIELDS")[1].split("\n## ")[0]
+        fields = set(re.findall(r"`(\w+)`", "".join(re.findall(r"(?m)^- .*", section))))
+        samples = {sample["kind"]: sample for sample in self.parse(read(f"{SOURCE}/docs/man/event-samples.jsonl"))}
+        self.assertLessEqual(set().union(*samples.values()), fields)
+        since = self.revision()
         name = self.dummy("documented")
         self.done("resource", "online", name, "--wait")
         self.done("resource", "set", name, "state=/tmp/x")
@@ -538,8 +543,10 @@ class CommandLine(CommandTest):
         events = self.history()
         self.assertGreater(len(events), 20)
         for event in events:
-            self.assertIn(event["kind"].replace("-", "\\-"), kinds)
             self.assertLessEqual(set(event), fields)
+            differing = set(event) ^ set(samples[event["kind"]])
+            if event["revision"] > since:
+                self.assertLessEqual(differing, {"old", "new", "detail", "failure"}, event)
 
     def test_commands_that_run_for_long_end_cleanly(self):
         """Other programs test them in detail, but only this one runs under the sanitizers, which report through the exit code."""
