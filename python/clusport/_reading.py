@@ -3,7 +3,7 @@
 
 # Annotations are evaluated here, as in _answers.
 from collections.abc import Callable, Sequence
-from ctypes import POINTER, byref, c_void_p, cast, sizeof, string_at
+from ctypes import POINTER, byref, c_char, c_size_t, cast, sizeof
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Optional, TypeVar
 
@@ -13,7 +13,7 @@ from ._errors import Error, check_code
 from ._events import make_failure
 from ._rows import Row, column, make_rows, with_columns
 from ._selection import WRONG_SELECTION
-from ._values import Value
+from ._values import Value, read_listed_properties
 from ._words import State
 
 TYPES = {"cluster": 1, "node": 7, "group": 2, "resource": 3}  # CLUSTER_OBJECT_TYPE; answers' order
@@ -25,8 +25,7 @@ INFO = (1, 2, 3, 4, 5, 6, 7)
 _PARTS = {"name": NAME, "id": 2, "state": 3, "owner": 4, "group": 5, "type": 6, "detail": 7,
           "real_type": REAL_TYPE, "to_online": TO_ONLINE, "role": ROLE,
           "common": COMMON, "properties": PRIVATE, "failure": FAILURE}  # by the column's name
-_LISTS: dict[int, Callable[[dict[str, Value]], object]] = {
-    COMMON: dict, PRIVATE: dict, FAILURE: make_failure}  # these convert a part's properties
+_LISTS = (COMMON, PRIVATE, FAILURE)
 
 
 @with_columns
@@ -93,26 +92,34 @@ class _Block:
         strings = self.objects.parts[place:count * self._width:self._width]
         return b"\0".join(strings).decode().split("\0") if count else []
 
-    def read_list(self, row: int, place: int) -> list[str]:
-        """Returns the strings of a part that is a list. It ends where the next part begins."""
-        objects, at = self.objects, row * self._width + place
-        addresses: Any = cast(objects.parts, POINTER(c_void_p))
-        is_last = at + 1 == objects.count * self._width
-        end = objects.texts + objects.texts_size if is_last else addresses[at + 1]
-        return string_at(addresses[at], end - addresses[at]).decode().split("\0")
+    def list_reader(self, place: int) -> Callable[[int], bytes]:
+        """Returns a function that gives a row's part that is a list. It ends where the next part
+        begins. The function keeps the block alive."""
+        addresses: Any = cast(self.objects.parts, POINTER(c_size_t))
+        texts: Any = cast(self.objects.texts, POINTER(c_char))
+        base, size = self.objects.texts, self.objects.texts_size
+        last = self.objects.count * self._width - 1
+
+        def read_list(row: int) -> bytes:
+            at = row * self._width + place
+            end = size if at == last else addresses[at + 1] - base
+            listed: bytes = texts[addresses[at] - base:end]
+            return listed
+
+        return read_list
 
 
 class _ListColumn(dict[int, object]):
     """A column of property lists. Each is converted when it is first used."""
 
-    __slots__ = "_block", "_place", "_convert"
+    __slots__ = "_read", "_is_failure"
 
     def __init__(self, block: _Block, place: int, part: int) -> None:
-        self._block, self._place, self._convert = block, place, _LISTS[part]
+        self._read, self._is_failure = block.list_reader(place), part == FAILURE
 
     def __missing__(self, row: int) -> object:
-        properties = _values.read_listed_properties(iter(self._block.read_list(row, self._place)))
-        return self.setdefault(row, self._convert(properties))
+        properties = read_listed_properties(self._read(row))
+        return self.setdefault(row, make_failure(properties) if self._is_failure else properties)
 
 
 class Answer(dict[str, Any]):

@@ -77,20 +77,29 @@ def read_properties(data: bytes) -> dict[str, Value]:
     return properties
 
 
-def read_listed_properties(listed: Iterator[str]) -> dict[str, Value]:
-    """Takes one list of properties, as ClusportReadObjects() writes it, and the empty text at its end."""
+@functools.lru_cache(maxsize=1024)  # the objects of a type have the same properties
+def _read_heading(entry: str) -> tuple[int, str]:
+    number, _, name = entry.partition(":")
+    return int(number), name
+
+
+def read_listed_properties(listed: bytes) -> dict[str, Value]:
+    """Reads one list of properties, as ClusportReadObjects() writes it. An empty text ends it."""
     properties: dict[str, Value] = {}
-    items: list[str] = []
-    for entry in iter(listed.__next__, ""):
+    for entry in listed.decode().split("\0"):
+        if not entry:
+            break
         if entry[0] != "=":
-            number, _, name = entry.partition(":")
-            form = int(number)
-            properties[name] = items = []
+            form, name = _read_heading(entry)
+            if form == _LIST:
+                items: list[str] = []
+                properties[name] = items
+        elif form in _TEXTS:
+            properties[name] = entry[1:]
         elif form == _LIST:
             items.append(entry[1:])
         else:
-            value = entry[1:]
-            properties[name] = value if form in _TEXTS else int(value) if form in _SIZES else bytes.fromhex(value)
+            properties[name] = int(entry[1:]) if form in _SIZES else bytes.fromhex(entry[1:])
     return properties
 
 
