@@ -9,7 +9,6 @@ endif
 if builds['clusport-remote']
   pages += 'clusport-remote.8'
 endif
-events_page = []
 
 foreach page : pages
   roff = custom_target(page, input: page + '.md', output: page, command: [files('to-roff'), '@INPUT@', '@OUTPUT@'],
