@@ -116,7 +116,7 @@ class Addresses(CliTest):
         self.assertEqual(self.apply(*site(1, "clusport resource depend second base")).returncode, 0)
         self.do("group create other", "resource create first --group other --type 'IP Address' Address=192.0.2.1",
                 "resource online first --accept-data-loss --wait")
-        result = self.apply(*site(2, "clusport resource create between --group web --type ocf:heartbeat:Dummy",
+        result = self.apply(*site(2, "clusport resource create between --group web --type 'Generic Application' 'CommandLine=sleep 9000'",
                                   "clusport resource depend between base", "clusport resource depend second between"))
         self.assertEqual((result.returncode, self.show("second")["state"]), (0, "Online"), result.stderr)
         self.do("group offline web --wait")
