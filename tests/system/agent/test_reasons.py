@@ -105,7 +105,7 @@ class Reasons(CommandTest):
         for name, kind, properties, mistake in (
                 ("a", "ocf:heartbeat:IPaddr2", ["ip=127.1.2.3", "nic=lo", "cidr_netmask=99"], "Invalid netmask specification [99]"),
                 ("b", "ocf:heartbeat:IPaddr2", ["ip=10.1.2.3"], "no interface of this machine has a network for 10.1.2.3"),
-                ("c", "IP Address", ["Address=10.1.2.3"], "no network of this machine includes 10.1.2.3"),
+                ("c", "IP Address", ["Address=10.1.2.4"], "no network of this machine includes 10.1.2.4"),
                 ("d", "IP Address", ["Address=127.1.2.3", "Device=none0"], "no network interface none0")):
             self.create(name, kind, *properties)
             self.assertIn(mistake, self.failed_start(name))
