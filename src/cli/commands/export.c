@@ -601,7 +601,7 @@ const struct command command_export = {
     .summary = "print a script that creates or updates groups",
     .help = "clusport export web >web.sh; CLUSPORT_CLUSTER=other clusport apply web.sh\n"
             "Without GROUP, all groups are exported. The script has only what differs from\n"
-            "the defaults, one property to a line. A shell can run it too, but resets nothing.\n"
+            "the defaults, one property to a line. A shell can run it, but resets nothing.\n"
             "Owners, and whether a group runs, are comments that you can turn into commands.\n"
             "Only a complete script has the last line \"# end of cluster 'NAME'\". A warning\n"
             "lists any secrets and command lines in it. If they are withheld from you, the\n"
