@@ -191,22 +191,40 @@ static uint32_t preview_reconfiguration(struct preview *p, const struct model_co
     return ERR_SUCCESS;
 }
 
-/* A resource that has waited only for this provider comes back without it. */
-static uint32_t preview_removed_dependency(struct preview *p, const struct model_command *in)
+/* Returns whether each set of alternatives will have a running provider. `omitted` may be NULL. */
+static bool will_meet_dependencies(struct preview *p, const struct dependencies *d,
+                                   const struct resource *omitted)
 {
-    const uint32_t code = model_check(p->f->model, in);
+    for (size_t i = 0; i < d->providers.count;) {
+        bool is_needed = false, is_met = false;
+        do {
+            const struct resource *provider = d->providers.items[i++];
+            is_needed |= provider != omitted;
+            is_met |= provider != omitted && will_run(p, provider);
+        } while (i < d->providers.count && list_contains(&d->alternatives, d->providers.items[i]));
+        if (is_needed && !is_met)
+            return false;
+    }
+    return true;
+}
+
+/* A resource that has waited for a provider comes back when it no longer needs that one. */
+static uint32_t preview_new_dependencies(struct preview *p, const struct model_command *in)
+{
+    _cleanup_(dependencies_fini) struct dependencies parsed = {};
+    const struct model *m = p->f->model;
+    const bool removes = in->kind == COMMAND_REMOVE_DEPENDENCY;
+    uint32_t code = model_check(p->f->model, in);
+    if (!code && !removes)
+        code = expression_parse(m, in->data, in->size, &parsed);
     if (code)
         return code;
-    const struct resource *r = model_resource(p->f->model, in->object_id);
-    const struct resource *former = model_resource(p->f->model, in->parent_id);
-    bool returns = managed_of(p->f, r)->restarts_with_provider && r->want_online;
-    for (size_t i = 0, end; returns && i < r->providers.count; i = end) {
-        end = dependency_alternatives(r, i);
-        returns = end == i + 1 && r->providers.items[i] == former;
-        for (size_t k = i; k < end; k++)
-            returns |= r->providers.items[k] != former && will_run(p, r->providers.items[k]);
-    }
-    if (returns && begins_previewed_start(r, p)) {
+    const struct resource *r = model_resource(m, in->object_id);
+    const struct dependencies present = {r->providers, r->alternatives};
+    if (managed_of(p->f, r)->restarts_with_provider && r->want_online &&
+        will_meet_dependencies(p, removes ? &present : &parsed,
+                               removes ? model_resource(m, in->parent_id) : NULL) &&
+        begins_previewed_start(r, p)) {
         note_previewed_start(r, p);
         preview_returning_dependents(p);
     }
@@ -230,7 +248,8 @@ static uint32_t preview_command(struct preview *p, const struct model_command *i
     case COMMAND_RECONFIGURE:
         return preview_reconfiguration(p, in);
     case COMMAND_REMOVE_DEPENDENCY:
-        return preview_removed_dependency(p, in);
+    case COMMAND_SET_DEPENDENCIES:
+        return preview_new_dependencies(p, in);
     case COMMAND_EVICT_NODE:
         return ERR_CANT_EVICT_ACTIVE_NODE;
     case COMMAND_SET_MAINTENANCE_MODE:

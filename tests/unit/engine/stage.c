@@ -640,6 +640,11 @@ static const char *stage_play(const char *step, unsigned failing_allocation)
         reconfigure(words + 1, ask);
     else if (strcmp(words[0], "preview") == 0 && strcmp(words[1], "reconfigure") == 0)
         reconfigure(words + 2, preview);
+    else if (strcmp(words[0], "preview") == 0 && strcmp(words[1], "needs") == 0)
+        preview((struct model_command){.kind = COMMAND_SET_DEPENDENCIES,
+                                       .object_id = words[2],
+                                       .data = rest[3],
+                                       .size = strlen(rest[3])});
     else if (strcmp(words[0], "preview") == 0)
         assert_true(play_plain_request(words + 1, preview));
     else if (!play_plain_request(words, ask))
