@@ -288,10 +288,15 @@ static uint32_t bar_start(struct disk_guard *g, const struct disk_claim *c, cons
     if (b.is_everywhere && !retries_bystanders(g, c->resource))
         return b.is_doubt ? keep_refusal(&g->doubt, b.refusal)
                           : verdict_refuse(g->verdict, ERR_SHARING_VIOLATION, "%s", b.refusal);
-    if (gc->whole.effects)
+    if (gc->whole.effects) {
+        char **kept = b.is_doubt ? &g->doubt : &g->foreseen;
+        /* Of several disks, the refusal names one that the request is meant to start. */
+        if (*kept && !c->is_requested)
+            return ERR_SUCCESS;
         return is_start_foreseen(gc, c->resource, b.is_everywhere ? NULL : n)
-                   ? keep_refusal(b.is_doubt ? &g->doubt : &g->foreseen, b.refusal)
+                   ? keep_refusal(kept, b.refusal)
                    : ERR_SUCCESS;
+    }
     g->lacks_list = true;
     g->has_known_mount |= !b.is_doubt;
     return b.is_doubt && c->is_requested && !gc->possible->lifts_hold
