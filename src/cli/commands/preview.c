@@ -184,7 +184,7 @@ const struct command command_preview = {
     .name = "preview",
     .arguments = "FILE",
     .summary = "show what pushing a file of pcs or crm would do",
-    .help = "pcs cluster cib new.xml; pcs -f new.xml resource ban web; clusport preview new.xml\n"
+    .help = "pcs cluster cib a.xml; pcs -f a.xml resource ban db; clusport preview a.xml\n"
             "Shows what would start, stop, restart, move, be promoted or be fenced, whether\n"
             "that endangers data, and which groups could then no longer fail over. It changes\n"
             "nothing. The exit code is 3 if the push would interrupt something or is unsafe.\n"
