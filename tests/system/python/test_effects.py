@@ -17,6 +17,7 @@ from scripted_adapter import PacemakerTest, group, resource
 DUMMY = "ocf:heartbeat:Dummy"
 VALUES = {"AntiAffinityClassNames": ["db"], "PreferredSite": "north", "NodeWeight": 0,
           "DefaultOwner": 2}
+SET_COMMON = 0x40005E  # the control code, without its object
 FORMATS = {int: 2, str: 3, list: 5}  # CLUSPROP_FORMAT_*
 STARTED = "online a; succeed; "
 FAILED_OFTEN = "set a RestartThreshold 0; " + STARTED + "fail a; succeed; "
@@ -61,7 +62,7 @@ def set_common(cluster: clusport.Cluster, kind: str, name: str, key: str, number
     if kind in ("resource", "group", "node"):
         target = [c_void_p(getattr(_api.lib, f"OpenCluster{part}")(cluster._handle, name))]
     code = getattr(_api.lib, f"Cluster{part}Control")(
-        *target, None, _api.SET_COMMON & 0xFFFFFF | target_code << 24, data, len(data),
+        *target, None, SET_COMMON | target_code << 24, data, len(data),
         None, 0, None)
     assert code == 0, (key, _api.why(code))
     return _api.lib.ClusportGetReason().decode()
