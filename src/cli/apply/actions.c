@@ -35,7 +35,7 @@ static bool is_played_unbroken(const struct plan_object *r)
     return (r->is_up || r->is_early) && is_played_up(r) && !r->goes_down;
 }
 
-static void play_step(enum step_kind kind, struct plan_object *o)
+static void play_planned_step(enum step_kind kind, struct plan_object *o)
 {
     if (kind == STEP_STOP)
         o->goes_down = o->is_up || !o->group;
@@ -44,7 +44,7 @@ static void play_step(enum step_kind kind, struct plan_object *o)
     if (kind == STEP_RECONFIGURE && o->restarts_itself && o->is_up && is_played_up(o))
         o->goes_down = o->comes_up = true;
     PLAN_FOREACH (r, o->members)
-        play_step(kind, r);
+        play_planned_step(kind, r);
 }
 
 /* The resource's providers have been played. */
@@ -67,7 +67,7 @@ int plan_derive_actions(struct plan *p)
         if (kind != STEP_START && kind != STEP_STOP && kind != STEP_RECONFIGURE)
             continue;
         for (size_t i = first; i < end; i++)
-            play_step(kind, p->steps[i].o);
+            play_planned_step(kind, p->steps[i].o);
         /* An early provider's steps come one by one, and interrupt nothing. */
         const struct plan_object *last = p->steps[end - 1].o;
         const struct plan_list followers = last->is_early ? last->group->members : p->resources;

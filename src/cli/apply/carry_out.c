@@ -133,7 +133,7 @@ static int take_single_step(const struct applying *a, const struct step *s)
 }
 
 /* Takes the steps from `first` to before `end`, which are of one kind. */
-static int take_steps(const struct applying *a, size_t first, size_t end)
+static int take_planned_steps(const struct applying *a, size_t first, size_t end)
 {
     const struct step *steps = a->plan->steps;
     if (steps[first].is_pruning && find_failed_change(a->plan))
@@ -178,7 +178,7 @@ int plan_carry_out(struct plan *p, const struct deadline *deadline)
     const struct applying a = {p, p->cli, deadline};
     for (size_t first = 0, end; first < p->step_count; first = end) {
         end = plan_run_end(p, first);
-        const int exit_code = take_steps(&a, first, end);
+        const int exit_code = take_planned_steps(&a, first, end);
         if (exit_code != 0)
             return exit_code;
         if (p->steps[first].is_vital && has_any_group_gone_wrong(p))

@@ -121,7 +121,7 @@ static struct plan_object *add_plan_object(struct plan *p, struct plan_object *g
                                                                                            : NULL);
 }
 
-static bool is_core_group(const struct plan *p, const struct configured_group *g)
+static bool has_core_group_type(const struct plan *p, const struct configured_group *g)
 {
     json_auto_t *facts =
         read_object_part(p->cli->cluster, CLUSTER_OBJECT_TYPE_GROUP, g->id, ClusportPartReadOnly);
@@ -133,7 +133,7 @@ static bool is_group_in_scope(const struct plan *p, const struct plan_object *g)
     const struct configured_group *present = present_group(g);
     if (!p->options.scope || !selection_matches_group(p->options.scope, "", g->name))
         return false;
-    return !present || (!present->is_foreign && !is_core_group(p, present));
+    return !present || (!present->is_foreign && !has_core_group_type(p, present));
 }
 
 /* `w` is NULL if no line has the group's name. */
@@ -149,7 +149,7 @@ static int check_owned_group(const struct plan *p, const struct plan_object *g,
                         g->name);
     if (present && present->is_foreign)
         return cli_fail(p->cli, 0, "Pacemaker's own tools have configured the group '%s'", g->name);
-    if (g->is_leftover && is_core_group(p, present))
+    if (g->is_leftover && has_core_group_type(p, present))
         return cli_fail(p->cli, 0, "'%s' is the cluster's own group, and cannot be deleted",
                         g->name);
     if (p->options.scope && !is_group_in_scope(p, g))

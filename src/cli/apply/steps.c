@@ -195,7 +195,8 @@ static void add_restarts(struct plan *p)
     add_steps(p, (struct step){STEP_LINK}, p->resources, links_while_running);
 }
 
-static bool has_member_that(const struct plan_object *g, bool (*test)(const struct plan_object *))
+static bool has_planned_member_that(const struct plan_object *g,
+                                    bool (*test)(const struct plan_object *))
 {
     PLAN_FOREACH (r, g->members)
         if (test(r))
@@ -208,7 +209,7 @@ static void add_stops_for_replacements(struct plan *p, struct plan_list *last)
 {
     struct plan_list replaced = {};
     PLAN_FOREACH (g, p->groups) {
-        const bool has_replacement = has_member_that(g, starts_last);
+        const bool has_replacement = has_planned_member_that(g, starts_last);
         PLAN_FOREACH (r, g->members)
             if (must_stop_for_deletion(r) && !r->stops_early)
                 plan_list_append(has_replacement ? &replaced : last, r);
@@ -253,7 +254,7 @@ static void add_waits_for_result(struct plan *p, struct plan_list groups)
     PLAN_FOREACH (g, groups)
         add_steps(p, (struct step){STEP_AWAIT_ONLINE}, g->members, runs_afterwards);
     PLAN_FOREACH (g, groups) {
-        const bool prunes = has_member_that(g, is_pruned_object);
+        const bool prunes = has_planned_member_that(g, is_pruned_object);
         PLAN_FOREACH (r, g->members)
             if (must_prove_uptime(r, prunes))
                 add_step(p, (struct step){STEP_AWAIT_UPTIME, r});
@@ -281,9 +282,10 @@ static void add_waits_and_deletions(struct plan *p, struct plan_list to_stop)
     struct plan_list before = {}, after = {};
     bool prunes = false;
     PLAN_FOREACH (g, p->groups)
-        prunes |= g->is_pruned || has_member_that(g, is_pruned_object);
+        prunes |= g->is_pruned || has_planned_member_that(g, is_pruned_object);
     PLAN_FOREACH (g, p->groups) {
-        const bool is_concerned = plan_changes_group(g) || has_member_that(g, is_pruned_object);
+        const bool is_concerned =
+            plan_changes_group(g) || has_planned_member_that(g, is_pruned_object);
         plan_list_append(prunes && is_concerned ? &before : &after, g);
     }
     add_waits_for_result(p, before);

@@ -18,7 +18,8 @@
  * A service that was silent may lag behind its cluster, and a new connection cannot know that it
  * was. So the first lease begins with a sync. Further ports need none: it waits for the disk, and
  * the other leases would run out meanwhile. An answer that names an obstacle ends all leases.
- * But "checking" is none for the alarm of a state port, whose reads say that for its own objects. */
+ * For the alarm of a state port, "checking" is no obstacle, because its reads report that for the
+ * selected objects. */
 
 #define RENEW_MS 1000
 #define LEASE_MS 3000

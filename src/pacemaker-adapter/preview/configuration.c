@@ -87,7 +87,8 @@ static GHashTable *index_configured(const struct cluster_state *s)
     return all;
 }
 
-static const struct cib_resource *find_counterpart(GHashTable *others, const struct cib_resource *r)
+static const struct cib_resource *find_pushed_counterpart(GHashTable *others,
+                                                          const struct cib_resource *r)
 {
     return g_hash_table_lookup(others, cib_attribute(r->xml, "id"));
 }
@@ -133,7 +134,7 @@ static json_t *list_changes(const struct cluster_snapshot *real,
     RESOURCES_FOREACH (was, real) {
         if (!was->xml || !was->in || was->part != CIB_PART_RESOURCE)
             continue;
-        const struct cib_resource *now = find_counterpart(pushed, was);
+        const struct cib_resource *now = find_pushed_counterpart(pushed, was);
         json_auto_t *names = now ? list_changed_parameters(was, now) : NULL;
         const char *group = obstacle_element_name(was->in->xml);
         if (!now || json_array_size(names) > 0 || now->wanted != was->wanted)
@@ -145,7 +146,7 @@ static json_t *list_changes(const struct cluster_snapshot *real,
             abort();
     }
     RESOURCES_FOREACH (now, file) {
-        if (now->xml && !find_counterpart(present, now))
+        if (now->xml && !find_pushed_counterpart(present, now))
             json_set_value(intent->resources, now->name, json_true());
     }
     return changes;

@@ -128,8 +128,8 @@ static uint32_t check_disk_has_device(struct request *r, const struct new_object
 }
 
 /* An agent becomes a type with its first resource, and then demands nothing of the values. */
-static uint32_t check_new_object(struct request *r, const struct new_object *o,
-                                 struct part_warnings *warnings)
+static uint32_t check_object_to_create(struct request *r, const struct new_object *o,
+                                       struct part_warnings *warnings)
 {
     const struct resource_type *type =
         o->type ? model_resource_type(request_model(r), o->type) : NULL;
@@ -302,7 +302,7 @@ PRIVATE_OPERATION(CreateObjects)
     for (size_t i = 0; i < a->count && !code; i++) {
         code = read_new_object(r, &in, &all[i]);
         if (!code)
-            code = check_new_object(r, &all[i], &warnings);
+            code = check_object_to_create(r, &all[i], &warnings);
     }
     if (code || in.failed || reader_left(&in) > 0)
         return code ? code : ERR_INVALID_DATA;

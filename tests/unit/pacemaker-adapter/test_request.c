@@ -305,14 +305,15 @@ static void a_later_node_is_no_possible_owner(void **state)
 static void a_resource_is_deleted_with_its_permissions(void **state)
 {
     struct cluster *c = *state;
-    cluster_start(c,
-                  "<resources>" DUMMY("app", OPTION("target-role", "Stopped")) DB "</resources>"
-                  "<constraints><rsc_location id='likes' rsc='app' node='node3' score='1'/></constraints>"
-                  "<acls><acl_role id='team'><acl_permission id='whole' kind='write' reference='app'/>"
-                  "<acl_permission id='part' kind='write' reference='target-role'/>"
-                  "<acl_permission id='place' kind='read' reference='likes'/></acl_role>"
-                  "<acl_role id='others'><acl_permission id='kept' kind='deny' reference='db'/></acl_role>"
-                  "<acl_target id='alice'><role id='team'/></acl_target></acls>");
+    cluster_start(
+        c, "<resources>" DUMMY("app", OPTION("target-role", "Stopped")) DB
+        "</resources>"
+        "<constraints><rsc_location id='likes' rsc='app' node='node3' score='1'/></constraints>"
+        "<acls><acl_role id='team'><acl_permission id='whole' kind='write' reference='app'/>"
+        "<acl_permission id='part' kind='write' reference='target-role'/>"
+        "<acl_permission id='place' kind='read' reference='likes'/></acl_role>"
+        "<acl_role id='others'><acl_permission id='kept' kind='deny' reference='db'/></acl_role>"
+        "<acl_target id='alice'><role id='team'/></acl_target></acls>");
     EXPECT(ERR_SUCCESS, c, "'command':'delete','object':'app'");
     assert_null(cluster_xml(c, "app"));
     assert_true(cib_is(cluster_xml(c, "team"), "acl_role"));
