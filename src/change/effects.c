@@ -139,7 +139,7 @@ static void put_effect_text(struct buffer *out, const char *key, const char *tex
     json_put_string(out, text);
 }
 
-static void put_effect_text(struct buffer *out, const char *key, const char *text)
+static void put_optional_effect_text(struct buffer *out, const char *key, const char *text)
 {
     if (text)
         put_effect_text(out, key, text);
@@ -155,9 +155,9 @@ static void put_optional_value(struct buffer *out, const char *key, const json_t
 
 static void put_old_replica(struct buffer *out, const struct old_replica *r)
 {
-    put_effect_text(out, "old_data", r->old_data);
-    put_effect_text(out, "lagging_node", r->lagging_node);
-    put_effect_text(out, "spare_node", r->spare_node);
+    put_optional_effect_text(out, "old_data", r->old_data);
+    put_optional_effect_text(out, "lagging_node", r->lagging_node);
+    put_optional_effect_text(out, "spare_node", r->spare_node);
 }
 
 static void put_effect(struct buffer *out, const struct effect *e)
@@ -170,11 +170,11 @@ static void put_effect(struct buffer *out, const struct effect *e)
     put_effect_text(out, "to", e->to);
     json_key(out, "unasked");
     json_put_flag(out, e->is_unasked);
-    put_effect_text(out, "disk", e->disk);
-    put_effect_text(out, "unit", e->unit);
-    put_effect_text(out, "unchecked", e->unchecked);
+    put_optional_effect_text(out, "disk", e->disk);
+    put_optional_effect_text(out, "unit", e->unit);
+    put_optional_effect_text(out, "unchecked", e->unchecked);
     put_old_replica(out, &e->replica);
-    put_effect_text(out, "last_primary", e->last_primary);
+    put_optional_effect_text(out, "last_primary", e->last_primary);
     if (e->successor.old_data) {
         json_key(out, "old_successor");
         json_begin(out, '{');
@@ -196,7 +196,7 @@ int effects_to_json(const struct effects *all, uint32_t code, const char *refusa
             put_effect(out, &all->items[i]);
     json_end(out, ']');
     put_optional_value(out, "cleanups", all->cleanups);
-    put_effect_text(out, "warning", all->warning);
+    put_optional_effect_text(out, "warning", all->warning);
     put_optional_value(out, "awaited", all->awaited);
     if (all->is_unchanged)
         put_optional_value(out, "unchanged", json_true());
