@@ -65,8 +65,9 @@ static int confirm_planned_groups(struct plan *p, size_t next)
     if (exit_code != 0)
         return exit_code;
     for (struct step *s = p->steps; s < p->steps + p->step_count; s++) {
-        if (s->o)
-            s->o->steps_ahead = 0;
+        if (!s->o)
+            continue;
+        s->o->steps_ahead = 0;
         if (s->kind == STEP_DELETE)
             s->o->is_gone |= !find_same_planned(&fresh, s->o);
     }

@@ -137,8 +137,9 @@ static void add_foreign_settings(json_t *all, const struct plan_object *o)
 {
     static const char prefix[] = "Pacemaker.";
     struct listed_property p;
-    for (const char *at = o->wanted && o->present ? o->present->private_list : "";
-         next_listed_property(&at, &p);) {
+    if (!o->wanted || !o->present)
+        return;
+    for (const char *at = o->present->private_list; next_listed_property(&at, &p);) {
         if (!has_text_prefix(p.name, prefix) || !*p.value)
             continue;
         const char *name = p.name + strlen(prefix);

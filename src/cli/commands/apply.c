@@ -60,8 +60,10 @@ static int refuse_files_of_other_cluster(const struct plan *p)
 static int refuse_starts_under_old_leader(const struct plan *p)
 {
     for (const struct step *s = p->steps; s && s < p->steps + p->step_count; s++) {
-        const struct plan_object *g = s->o && s->o->group ? s->o->group : s->o;
-        if (s->kind != STEP_START || !g->follows_stopped)
+        if (s->kind != STEP_START)
+            continue;
+        const struct plan_object *g = s->o->group ? s->o->group : s->o;
+        if (!g->follows_stopped)
             continue;
         if (ClusportCreateObjects(p->cli->cluster, &(CLUSPORT_NEW_OBJECT){L""}, 1) !=
             ERR_CLUSTER_INCOMPATIBLE_VERSIONS)

@@ -33,6 +33,7 @@ static char *read_objects_query(struct objects_request *request, double *ret_wai
                                                  {"type", .list = &words->types},
                                                  {"wait", .text = &wait},
                                                  {0}};
+    *ret_wait_ms = -1;
     char *why = query_read(request->connection, parameters);
     if (why)
         return why;
@@ -41,7 +42,6 @@ static char *read_objects_query(struct objects_request *request, double *ret_wai
     const char *missing = objects_json_find_missing_type(words);
     if (missing)
         return formatted_text("'%s' is in no list; use /api/v1/events?initial=1", missing);
-    *ret_wait_ms = -1;
     if (wait && (!parse_long_duration(wait, ret_wait_ms) || *ret_wait_ms > MAX_WAIT_S * 1000))
         return formatted_text("'wait' must be a number of seconds, at most %d", MAX_WAIT_S);
     return NULL;
@@ -66,7 +66,7 @@ static enum objects_wait read_objects_for_request(struct objects_request *reques
     CloseCluster(cluster);
     if (state && *state->szStale && reconciles)
         why = describe_stale_states(state->szStale);
-    if (why) {
+    if (!state || why) {
         const unsigned code = objects_status_of_error(error);
         return answer_objects_request(request, code, create_http_error(code, why));
     }
