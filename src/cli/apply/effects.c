@@ -152,6 +152,18 @@ static bool is_brought_up(const struct plan_object *r)
     return !r->is_up && (r->starts || r->retries || r->resumes);
 }
 
+/* The stop of a provider takes a resource that is down offline too, even if that has an
+ * alternative. A retry would then leave it offline, so it needs a start. */
+static bool is_taken_offline_along(const struct plan_object *r)
+{
+    for (size_t i = 0; i < r->link_count && !r->is_up; i++) {
+        const struct plan_object *provider = r->links[i].provider;
+        if (provider->stops || (provider->starts && is_wanted_now(provider)))
+            return true;
+    }
+    return false;
+}
+
 /* Only a line stops something. Without one, a group that is not wanted stays as it is. */
 static void decide_running_members(struct plan_object *g)
 {
@@ -165,7 +177,7 @@ static void decide_running_members(struct plan_object *g)
         r->is_barred = must_stop || (r->wanted && !has_all_clauses_with(r, is_unbarred));
         r->runs =
             g->runs && !must_stop && !is_left_stopped && has_all_clauses_with(r, is_planned_to_run);
-        r->starts = r->runs && !is_wanted_now(r);
+        r->starts = r->runs && (!is_wanted_now(r) || is_taken_offline_along(r));
         r->stops = must_stop ? is_wanted_now(r) : r->is_barred && r->is_up;
         if (r->stops && r->wanted && !r->is_up && !is_stopped) /* no action would show it */
             plan_add_detail(r, json_pack("{s:s, s:s, s:s}", "part", "requested state", "old",

@@ -13,7 +13,8 @@ DISK = "ocf:heartbeat:Filesystem --unchecked tag={} device=/dev/clusport-none di
 
 
 class Embedded(RandomRequests, CliTest):
-    seeds = range(1, 1001 if "CLUSPORT_LONG_RUN" in os.environ else 21)
+    # Seed 821 stops one alternative of a failed resource.
+    seeds = range(1, 1001) if "CLUSPORT_LONG_RUN" in os.environ else [*range(1, 21), 821]
     steps = 7
     set_restarts = False
     expected_in_tally = "starts and stops", "refusals for a disk"
