@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What an event costs with many named listeners, on one machine: listeners.py BUILD [LISTENERS [NAMES]].
+"""Measures an event with many named listeners, on one machine: listeners.py BUILD [LISTENERS [NAMES]].
 
 Each listener is a `clusport watch --once-per-cluster` with a name of its own. The CPU time is theirs and the service's,
 without that of their hooks."""

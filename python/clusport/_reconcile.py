@@ -41,7 +41,7 @@ class ObjectState(Selected):
 
 @dataclass(frozen=True)
 class ClusterState:
-    """What a handler of reconcile() gets: the selected objects at one revision."""
+    """A handler of reconcile() gets this: the selected objects at one revision."""
 
     __module__ = "clusport"
 

@@ -4,7 +4,7 @@
 
 #include "model/starts.h"
 
-/* What the commands of a request may do, as far as the model alone tells. This covers what
+/* This lists what the commands of a request may do, judging by the model alone. It covers what
  * Pacemaker's scheduler cannot foresee, and stands in when it gives no answer. The guards read it
  * in place of the commands. It points into the model and into the commands. */
 

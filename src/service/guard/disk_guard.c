@@ -142,7 +142,7 @@ struct barred_start {
     bool is_doubt;       /* no mount is known */
 };
 
-/* What the guard has found so far. The texts are malloc'ed refusals, or NULL. */
+/* The guard keeps its findings here. The texts are malloc'ed refusals, or NULL. */
 struct disk_guard {
     const struct guard_case *facts;
     struct verdict *verdict;
@@ -290,7 +290,7 @@ static uint32_t bar_start(struct disk_guard *g, const struct disk_claim *c, cons
                           : verdict_refuse(g->verdict, ERR_SHARING_VIOLATION, "%s", b.refusal);
     if (gc->whole.effects) {
         char **kept = b.is_doubt ? &g->doubt : &g->foreseen;
-        /* Of several disks, the refusal names one that the request is meant to start. */
+        /* The refusal prefers to name a disk that the request is meant to start. */
         if (*kept && !c->is_requested)
             return ERR_SUCCESS;
         return is_start_foreseen(gc, c->resource, b.is_everywhere ? NULL : n)

@@ -166,6 +166,6 @@ uint32_t replica_guard_judge(const struct guard_case *c, struct verdict *v)
     v->configuration = all->configuration;
     if (!has_primary || !has_uncertain_promotion(c, all))
         return ERR_SUCCESS;
-    /* That matters only while a replica lags, which the whole list does not tell. */
+    /* The doubt matters only while a replica lags, which the whole list does not tell. */
     return c->of_replicas.effects ? postpone_request(v) : judge_without_replicas(c, true, v);
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What a file for `clusport apply` can say, and how mistakes in it are found. Nothing is started."""
+"""These tests check the syntax of files for `clusport apply`, and the messages for mistakes. Nothing is started."""
 
 import os
 import subprocess
