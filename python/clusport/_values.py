@@ -119,6 +119,17 @@ def _entry(syntax: int, data: bytes) -> bytes:
     return struct.pack("<II", syntax, len(data)) + data + bytes(-len(data) % 4)
 
 
+def _wide_value(name: str, value: str) -> bytes:
+    """Works like wide(). An error names the property, but not its value, which may be a secret."""
+    try:
+        return wide(value)
+    except UnicodeEncodeError as error:
+        error.reason += f" in property {name!r}"
+        raise
+    except ValueError as error:
+        raise ValueError(f"property {name!r}: {error}") from None
+
+
 def _to_entry(name: str, value: Optional[Value], form: Optional[int]) -> bytes:
     if value is None:  # an empty string sets the default
         return _entry(_TEXT, b"")
@@ -131,9 +142,9 @@ def _to_entry(name: str, value: Optional[Value], form: Optional[int]) -> bytes:
         raise ValueError(f"property {name!r} is a number of {struct.calcsize(_SIZES[form])} bytes, not {value!r}") \
             from None
     if form == _LIST and isinstance(value, list):
-        return _entry(0x10000 | form, b"".join(map(wide, value)) + wide(""))
+        return _entry(0x10000 | form, b"".join(_wide_value(name, each) for each in [*value, ""]))
     if form in _TEXTS and not isinstance(value, (list, bytes)):
-        return _entry(0x10000 | form, wide(str(value)))
+        return _entry(0x10000 | form, _wide_value(name, str(value)))
     raise ValueError(f"property {name!r} does not take {value!r}")
 
 
