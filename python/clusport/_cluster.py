@@ -333,7 +333,8 @@ def reconcile(handler: Handler, *, objects: GivenObjects = None, groups: Names =
     so does sys.exit() in the handler.
 
     objects, groups, types, socket, cluster
-             as for watch(). `groups` and `types` select no nodes
+             as for watch(), but `objects` takes only nodes, groups and resources. `groups` and
+             `types` select no nodes
     common   also read the common properties, so that their changes cause a call too
     once_per_cluster
              a name: of all programs in the cluster that have it, one is called, and the others
@@ -346,7 +347,9 @@ def reconcile(handler: Handler, *, objects: GivenObjects = None, groups: Names =
     """
     _reconcile.check_handler(handler)
     with Cluster(socket, name=cluster) as opened:
-        selection = select(name_objects(opened, objects), groups, types)
+        named = name_objects(opened, objects)
+        _reconcile.check_objects(named)
+        selection = select(named, groups, types)
         port = StatePort(opened._handle, selection, common, once_per_cluster, every, limit)
     with closing(port):
         _reconcile.run(port, handler)
@@ -361,7 +364,9 @@ async def reconcile_async(handler: Handler, *, objects: GivenObjects = None, gro
     Its start and its end block the event loop until the service has answered."""
     _reconcile.check_handler(handler)
     with Cluster(socket, name=cluster) as opened:
-        selection = select(name_objects(opened, objects), groups, types)
+        named = name_objects(opened, objects)
+        _reconcile.check_objects(named)
+        selection = select(named, groups, types)
         port = StatePort(opened._handle, selection, common, once_per_cluster, every, limit)
     with closing(port):
         await _reconcile.run_async(port, handler)

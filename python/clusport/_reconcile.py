@@ -22,6 +22,7 @@ from ._selection import WRONG_SELECTION
 from ._values import Value, check_string
 
 _WHAT = "cannot reconcile"
+_KINDS = ["node", "group", "resource"]
 
 
 @with_columns
@@ -62,7 +63,7 @@ class StatePort:
         self._parts = [*_reading.INFO, _reading.ROLE, _reading.FAILURE, _reading.PRIVATE]
         if common:
             self._parts.append(_reading.COMMON)
-        query = _reading.make_query(["node", "group", "resource"], self._parts, None, selection)
+        query = _reading.make_query(_KINDS, self._parts, None, selection)
         options = _api.StateOptions(size=sizeof(_api.StateOptions))
         options.reader = None if reader is None else check_string(reader).encode()
         options.limit = to_milliseconds(_WHAT, "limit", limit)
@@ -109,6 +110,15 @@ def check_handler(handler: object) -> None:
         raise TypeError(f"the handler must be callable, not {handler!r}")
     if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
         raise TypeError("the handler has a `yield`, so a call would not run it")
+
+
+def check_objects(objects: Optional[list[str]]) -> None:
+    """Without this check, a handler would conclude that no such object exists."""
+    for each in objects or ():
+        if each.partition("/")[0] not in _KINDS:
+            raise Error(_WHAT, _api.ERROR_INVALID_PARAMETER,
+                        'a state has only nodes, groups and resources, so an object is "TYPE" or '
+                        f'"TYPE/NAME" with "node", "group" or "resource", not {each!r}')
 
 
 def _refuse_awaitable(result: object) -> None:

@@ -102,6 +102,8 @@ class Reconcile(CliTest):
         self.assertRaisesRegex(TypeError, "must be callable", clusport.reconcile, "group.*")
         for options, said in (({"every": 0}, "`every` must be"), ({"limit": -1}, "`limit` must be"),
                               ({"objects": "web"}, "TYPE/NAME"), ({"socket": "/none"}, "/none"),
+                              ({"objects": "network"}, "only nodes, groups and resources"),
+                              ({"objects": ["node", "resource-type/*"]}, "not 'resource-type/"),
                               ({"once_per_cluster": ""}, "cannot reconcile")):
             self.assertRaisesRegex(clusport.Error, said, clusport.reconcile, sys.exit, **options)
 
