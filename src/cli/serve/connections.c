@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/serve/connections.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -17,11 +18,15 @@
 #define READER_FILES 3   /* a reader's connection, and the two sockets of its port */
 #define REQUEST_MS 10000 /* longest time from a connection to the end of its request */
 
+#define LAST_ANSWERS_MS 1000 /* longest wait for requests in progress when the server stops */
+#define LAST_ANSWERS_CHECK_MS 5
+
 static struct {
     pthread_mutex_t lock;
     struct http_client *oldest, *newest; /* of those that wait */
     int count, crowded_at;
     int free_reader_slots;
+    int unanswered; /* number of clients with awaits_answer */
 } clients = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 int connections_set_limits(void)
@@ -91,7 +96,30 @@ void connections_note_request(struct http_client *client)
 {
     pthread_mutex_lock(&clients.lock);
     end_waiting_locked(client);
+    clients.unanswered += !client->awaits_answer;
+    client->awaits_answer = true;
     pthread_mutex_unlock(&clients.lock);
+}
+
+void connections_note_answer(struct http_client *client)
+{
+    pthread_mutex_lock(&clients.lock);
+    clients.unanswered -= client->awaits_answer;
+    client->awaits_answer = false;
+    pthread_mutex_unlock(&clients.lock);
+}
+
+void connections_await_answers(void)
+{
+    const int64_t end_ms = clock_now_ms(CLOCK_MONOTONIC) + LAST_ANSWERS_MS;
+    for (;;) {
+        pthread_mutex_lock(&clients.lock);
+        const int unanswered = clients.unanswered;
+        pthread_mutex_unlock(&clients.lock);
+        if (unanswered == 0 || clock_now_ms(CLOCK_MONOTONIC) >= end_ms)
+            return;
+        poll(NULL, 0, LAST_ANSWERS_CHECK_MS);
+    }
 }
 
 void connections_remove(struct http_client *client)

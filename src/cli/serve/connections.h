@@ -23,6 +23,7 @@ struct http_client {
     struct tls_keys *keys; /* NULL without TLS */
     long long began_ms;
     bool is_waiting; /* the client has sent no complete request yet, and is in the waiting list */
+    bool awaits_answer; /* its request is in progress */
     struct http_client *previous, *next;
 };
 
@@ -30,6 +31,10 @@ struct http_client {
  * request. */
 struct http_client *connections_add(int socket);
 void connections_note_request(struct http_client *client);
+/* Notes that the request has ended, with its whole answer sent or with an error. */
+void connections_note_answer(struct http_client *client);
+/* Waits until no request is in progress, but at most for a second. */
+void connections_await_answers(void);
 void connections_remove(struct http_client *client);
 /* Closes the clients that send their requests too slowly. It is called about once in a second. */
 void connections_close_slow(void);

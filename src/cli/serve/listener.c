@@ -116,13 +116,23 @@ static void on_http_connection(void *argument, struct MHD_Connection *connection
     }
 }
 
+static struct http_client *client_of_connection(struct MHD_Connection *connection)
+{
+    return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+}
+
+static void on_http_request_ended(void *, struct MHD_Connection *connection, void **,
+                                  enum MHD_RequestTerminationCode)
+{
+    connections_note_answer(client_of_connection(connection));
+}
+
 static enum MHD_Result on_http_request(void *argument, struct MHD_Connection *connection,
                                        const char *url, const char *method, const char *version,
                                        const char *data, size_t *data_size, void **context)
 {
     const struct http_listener *l = argument;
-    connections_note_request(
-        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context);
+    connections_note_request(client_of_connection(connection));
     if (l->transport != TRANSPORT_UNIX && !l->is_beyond_loopback && !l->has_login) {
         _cleanup_free_ char *why = NULL;
         const unsigned status = local_user_check(socket_of_connection(connection), &why);
@@ -144,9 +154,10 @@ static struct MHD_Daemon *start_http_daemon(struct http_listener *l, int fd, int
                                        {MHD_OPTION_CONNECTION_MEMORY_LIMIT, MAX_REQUEST_SIZE, NULL},
                                        {MHD_OPTION_THREAD_STACK_SIZE, THREAD_STACK_SIZE, NULL},
                                        {MHD_OPTION_END, 0, NULL}};
-    return MHD_start_daemon(mode, 0, NULL, NULL, on_http_request, l, MHD_OPTION_NOTIFY_CONNECTION,
-                            on_http_connection, l, MHD_OPTION_ARRAY, options, MHD_OPTION_ARRAY,
-                            has_tls ? tls_listener_options() : no_options, MHD_OPTION_END);
+    return MHD_start_daemon(
+        mode, 0, NULL, NULL, on_http_request, l, MHD_OPTION_NOTIFY_CONNECTION, on_http_connection,
+        l, MHD_OPTION_NOTIFY_COMPLETED, on_http_request_ended, NULL, MHD_OPTION_ARRAY, options,
+        MHD_OPTION_ARRAY, has_tls ? tls_listener_options() : no_options, MHD_OPTION_END);
 }
 
 bool listener_start(struct cli *cli, struct http_listener *l, bool has_tls, int max_connections)

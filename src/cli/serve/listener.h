@@ -18,7 +18,8 @@ struct http_listener {
 /* Starts to listen at l->where. `has_tls` applies only to an address. Returns false after printing
  * the error. */
 bool listener_start(struct cli *cli, struct http_listener *l, bool has_tls, int max_connections);
-/* Waits for the end of all requests. It accepts a listener that has not started. */
+/* Closes all connections, even those with an unsent answer, and waits for their threads. It accepts
+ * a listener that has not started. */
 void listener_stop(struct http_listener *l);
 
 #endif

@@ -125,6 +125,7 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
             connections_close_slow();
     }
     eventfd_write(end, 1);
+    connections_await_answers();
     for (int i = 0; i < a->places.count; i++)
         listener_stop(&listeners[i]);
     metrics_stop();

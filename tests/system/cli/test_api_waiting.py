@@ -140,6 +140,17 @@ class OneMachine(Requests, CliTest):
         self.ask("group=web")
         self.assertEqual(self.gateway.end(), 0)
 
+    def test_waiting_requests_are_answered_at_the_end(self):
+        tag, _ = self.ask("group=web")
+        self.ask("group=web&wait=0.01", tag, 304)
+        connections = [self.request("group=web&wait=3600", tag) for _ in range(101)]
+        waiting = {c.sock: c for c in connections}
+        refused, = select.select(waiting, [], [], LIMIT)[0]  # so the server has all the others
+        self.receive(waiting.pop(refused), 503)
+        self.assertEqual(self.gateway.end(), 0)
+        for connection in waiting.values():
+            self.assertIn("shutting down", self.receive(connection, 503)[1]["error"])
+
     def test_wrong_parameters(self):
         for query in ("wait=soon", "wait=-1", "wait=3601", "wait=", "wait=1&wait=1",
                       "wait=1&object=registry", "wait=1&group=" + "*" * 17000):
