@@ -266,6 +266,7 @@ class Output(OtherUsers):
         logged = self.fail_to_start("app")
         self.assertNotIn("Tr0ub4dor", logged)
         self.assertIn("`clusport status app`", logged)
+        self.assertNotIn("administrator", logged)
         master, slave = os.openpty()
         self.addCleanup(os.close, master)
         self.spawn("resource", "online", "app", "--wait", stderr=slave)
