@@ -33,6 +33,7 @@ void hook_batch_add(struct hook_batch *b, const CLUSPORT_NOTIFICATION *n)
         or_exit(NULL);
     if (n->ullRevision && !n->fInitial) {
         b->first_change = b->first_change ?: n->ullRevision;
+        b->change_count++;
         b->time_ns = n->llTime;
     }
     b->has_initial |= n->fInitial;

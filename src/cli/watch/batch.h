@@ -15,6 +15,7 @@ constexpr DWORD_PTR WATCH_OWN_KEY = 1;
 struct hook_batch {
     struct buffer lines;
     uint64_t count;
+    uint64_t change_count; /* number of its events that are changes of the cluster */
     ULONGLONG first_revision;
     ULONGLONG first_change; /* revision of its first change of the cluster, or 0 */
     int64_t time_ns;        /* time of its last change, or 0 */

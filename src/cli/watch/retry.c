@@ -65,15 +65,16 @@ static struct failed_attempt describe_failed_attempt(const char *command,
         .cause = join_two(format ? "; " : "", "", format ?: "")};
 }
 
-/* Returns "", or "; " and the option that delivers the batch again. The caller frees it. */
+/* Returns "", or "; " and the options that deliver the batch again. The caller frees it. */
 static char *advise_replay(const struct hook_batch *b)
 {
     if (b->has_initial)
         return formatted_text("; a watch without a position replays it with --initial");
     if (b->first_change == 0)
         return or_exit(strdup(""));
-    return formatted_text("; a watch without a position replays it with --since %llu",
-                          (unsigned long long)b->first_change - 1);
+    return formatted_text("; a watch without a position replays it with --since %llu --count %llu",
+                          (unsigned long long)b->first_change - 1,
+                          (unsigned long long)b->change_count);
 }
 
 static void report_giving_up(struct cli *cli, const struct retry_rules *r,

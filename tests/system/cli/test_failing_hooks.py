@@ -96,6 +96,15 @@ class Retries(Watches):
                         for since in re.findall(r"gave up.* --since (\d+)", errors)]
             self.assertEqual(replayed, ["a\n", "b\n", "c\n"], errors)
 
+    def test_a_batch_can_be_replayed(self):
+        self.add("a", "b", "c")
+        errors = outcome(*ADDED, *self.since, *self.places[0], "--batch", "--count", "3",
+                         "--retry", "100ms", "--exec", "exit 7")[2]
+        self.add("d")
+        advised = re.findall(r"replays it with (--since \d+ --count \d+)\n", errors)
+        replayed = [self.done(*ADDED, *options.split(), "--exec", NAME) for options in advised]
+        self.assertEqual("".join(replayed), "a\nb\nc\n", errors)
+
     def test_a_batch_that_is_given_up_takes_no_later_event_along(self):
         self.add("a")
         watch = self.spawn(*ADDED, *self.since, *self.places[1], "--batch", "--retry", "4s", "--exec",
