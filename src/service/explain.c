@@ -175,7 +175,13 @@ static void explain_code(struct buffer *b, const struct model *m, const struct m
             buffer_printf(b, "'%s' is %s; take it offline first: clusport resource offline %s",
                           name, object_state_name(OBJECT_RESOURCE, r->o.state),
                           shell_name(name, "--wait"));
-        else
+        else if (r && in->kind == COMMAND_REMOVE_DEPENDENCY)
+            buffer_printf(b,
+                          "'%s' is %s, and no other alternative of that dependency is online; "
+                          "bring one online, or first: clusport resource offline %s",
+                          name, object_state_name(OBJECT_RESOURCE, r->o.state),
+                          shell_name(name, "--wait"));
+        else if (in->kind == COMMAND_ADD_DEPENDENCY || in->kind == COMMAND_SET_DEPENDENCIES)
             buffer_printf(b, "first bring the resource that it will depend on online");
         break;
     case ERR_DEPENDENT_RESOURCE_EXISTS:
