@@ -82,6 +82,8 @@ class OneMachine(CliTest):
         for schema in schemas.values():
             jsonschema.Draft202012Validator.check_schema(schema)
         self.assertLessEqual({"resource.state", "incident.ended"}, {name for name in schemas if "." in name} & set(self.done("watch", "--kinds").split()))
+        for kind in (name for name in schemas if name.endswith("-property")):
+            self.assertEqual(schemas[kind]["allOf"][1]["properties"]["new"].get("type"), "object")
         self.do("group create web")
         event = self.api.events("since=0&filter=group.added")[-1]
         for wrong in {"kind": "group.none"}, {"revision": "1"}, {"more": 1}, {"kind": "incident.ended", "new": {"downtime_ms": "1"}}:
