@@ -39,13 +39,13 @@ check_machine() {
         command -v $tool >/dev/null ||
             fail "$tool is missing; nodes need the packages corosync, pacemaker, pacemaker-cli-utils, nftables, iproute2 and util-linux"
     done
+    [[ $(nsenter --help 2>&1) == *--wdns* ]] || fail "nodes need util-linux 2.38 or later, for 'nsenter --wdns'"
     for tool in ${qdevice:+corosync-qdevice corosync-qnetd}; do
         command -v "$tool" >/dev/null || fail "$tool is missing; install the package of that name"
     done
     if [ "$EUID" -ne 0 ]; then
         user=$(id -un 2>/dev/null) || fail "without root, nodes need a user with a name; add uid $EUID to /etc/passwd"
         command -v newuidmap >/dev/null || fail "newuidmap is missing; without root, nodes need the package uidmap (or shadow-utils)"
-        [[ $(unshare --help) == *--map-auto* ]] || fail "without root, nodes need util-linux 2.38; run the lab with sudo"
         for file in /etc/sub{u,g}id; do
             grep -qsE "^($user|$EUID):" "$file" || fail "$user has no subordinate ids in $file; add a range that is free there, as in" \
                 "'sudo usermod --add-subuids 1000000-1065535 --add-subgids 1000000-1065535 $user'"

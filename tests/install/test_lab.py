@@ -205,6 +205,9 @@ class Embedded(LabTest):
         shell("mount --bind /bin/false /usr/bin/newuidmap")
         self.addCleanup(shell, "umount /usr/bin/newuidmap")
         self.assertIn("nodes need namespaces", self.run_script("true", "--nodes", "3", code=125))
+        shell("mount --bind /bin/true /usr/bin/nsenter")
+        self.addCleanup(shell, "umount /usr/bin/nsenter")
+        self.assertIn("util-linux 2.38 or later", self.run_script("true", "--nodes", "3", code=125))
 
 
 class Nodes(LabTest):
