@@ -46,8 +46,8 @@ const struct command command_serve = {
             "Changes to these files apply without a restart.\n"
             "\n"
             "/         a page that shows the cluster\n"
-            "/api/v1/  status, check, incidents and events for programs, and checks for load\n"
-            "          balancers; openapi.json describes them\n"
+            "/api/v1/  status, objects, check, incidents and events for programs, and checks\n"
+            "          for load balancers; openapi.json describes them\n"
             "/status   the output of `clusport status --format json`\n"
             "/metrics  metrics for Prometheus\n"
             "If the cluster service does not answer, the server waits for it.",

@@ -135,7 +135,7 @@ static bool forward_host_socket(const struct cli *cli, const char *host, char **
             ? "cannot reach '%s' by ssh"
             : "ssh logs in to '%s', but the account cannot run commands, as with the shell nologin "
               "or a forced command; give it a shell, or forward the socket with 'ssh -N -L' as "
-              "'man clusport' shows",
+              "'man clusport-clients' shows",
         host);
     if (is_one_of_several)
         cli_note(cli, "%s", text);

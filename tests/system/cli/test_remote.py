@@ -185,7 +185,8 @@ class Remote(CommandTest):
 
         for command in "/usr/sbin/nologin", "false", "true", "internal-sftp":
             force(command)
-            self.assertIn("the account cannot run commands", self.refused(1, *remote, "status"))
+            self.assertRegex(self.refused(1, *remote, "status"),
+                             "the account cannot run commands.*'man clusport-clients'")
         for command in 'printf welcome; eval "$SSH_ORIGINAL_COMMAND"', "echo welcome; cat":
             force(command)
             self.assertIn("with quorum", self.done(*remote, "status"))
