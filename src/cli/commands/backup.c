@@ -38,8 +38,8 @@ static char *absolute_backup_path(const char *folder)
 }
 
 /* Waits until the service answers with the restored state. Until it has stopped its resources, it
- * refuses changes and shows the previous state. */
-static void wait_for_restored_service(struct cli *cli, const char *previous_history)
+ * refuses changes and shows the previous state. Returns an exit code. */
+static int wait_for_restored_service(struct cli *cli, const char *previous_history)
 {
     const struct deadline deadline = deadline_after(RESTART_LIMIT_MS),
                           report = deadline_after(RESTART_REPORT_MS);
@@ -54,14 +54,17 @@ static void wait_for_restored_service(struct cli *cli, const char *previous_hist
         cli->cluster = OpenCluster(NULL);
         if (cli->cluster && ClusportGetServiceInfo(cli->cluster, &info) == ERROR_SUCCESS &&
             strcmp(info.szHistory, previous_history) != 0)
-            return;
+            return EXIT_DONE;
         if (!is_reported && deadline_left(&report) == 0) {
             cli_note(cli, "still waiting: the service stops its resources before it restarts");
             is_reported = true;
         }
         poll(NULL, 0, RESTART_CHECK_MS);
     }
-    cli_note(cli, "the service has not restarted yet; its log says why");
+    cli_fail(cli, ERROR_TIMEOUT,
+             "the service has not restarted within five minutes, so the restore is unfinished; its "
+             "log says why");
+    return EXIT_TIMED_OUT;
 }
 
 static int verb_backup(struct cli *cli, int argc, char **argv)
@@ -104,7 +107,7 @@ static int verb_backup(struct cli *cli, int argc, char **argv)
         cli_note(cli, "the directory is on the node %s", node);
     free(node);
     if (error == ERROR_SUCCESS && restores)
-        wait_for_restored_service(cli, before.szHistory);
+        exit_code = wait_for_restored_service(cli, before.szHistory);
     if (error == ERROR_FILE_NOT_FOUND && !restores)
         cli_note(cli, "Try 'install -d -m 700 %s'.", shell_escaped(path));
     free(file);

@@ -206,6 +206,10 @@ class Messages(CliTest):
         self.assertEqual(outcome("watch", "--kinds", *["--filter", "group.*"] * 64)[0], 0)
         self.assertIn("more than 64 times", self.refused(2, "watch", *["--filter", "group.*"] * 65))
 
+    def test_help_has_the_terms_of_the_manual(self):
+        self.assertRegex(self.done("serve", "--help"), "/api/v1/ .*objects")
+        self.assertNotIn("readers", self.done("cluster", "--help"))
+
     def test_help(self):
         overview, of_group = self.done("--help"), self.done("group", "--help")
         self.assertEqual((outcome()[:2], self.done("help"), self.done("-h")), ((2, overview), overview, overview))
@@ -428,10 +432,21 @@ class Messages(CliTest):
 
     def test_ports_abbreviates_all_kinds(self):
         kinds = self.do("watch --kinds").split()
-        for options, listed, shown in ((), kinds, "*"), (("--filter", ",".join(kinds[1:])), kinds[1:], ",".join(kinds[1:])):
+        groups = [kind for kind in kinds if kind.startswith("group.")]
+        most = ",".join(groups[1:])
+        for options, listed, shown in (((), kinds, "*"), (("--filter", most), groups[1:], most),
+                                       (("--filter", "group.*,resource.state"),
+                                        [k for k in kinds if k in (*groups, "resource.state")],
+                                        "group.*,resource.state")):
             watch = self.spawn("watch", *options)
             until(lambda: (watch.pid, ",".join(listed)) in [(p["pid"], p["kinds"]) for p in self.json("ports")["ports"]])
             self.assertRegex(self.do("ports"), rf"\n{watch.pid} .* {re.escape(shown)}\n")
+
+    def test_ports_abbreviates_the_kinds_of_a_reconciler(self):
+        reconciler = self.spawn("reconcile")
+        reconciler.stdout.readline()
+        self.assertRegex(self.do("ports"),
+                         rf"\n{reconciler.pid} .* cluster\.\*,node\.\*,\S{{,90}}\n")
 
     def test_a_watch_reports_an_outage_and_lost_changes(self):
         watch = self.spawn("watch", "--filter", "group.added")
@@ -565,6 +580,23 @@ class Messages(CliTest):
         self.assertEqual((restore.stdout.read(), restore.stderr.read(), restore.wait(LIMIT)),
                          (f"{folder}/clusport.db restored; the service starts again\n", "", 0))
         self.assertEqual([row["name"] for row in self.json("group", "list")["groups"]], ["Cluster Group", "g"])
+
+    def test_a_restore_fails_if_the_service_does_not_restart_in_time(self):
+        folder, clock = f"{self.service.folder}/backup", f"{self.service.folder}/clock"
+        os.mkdir(folder, 0o700)
+        self.done("backup", folder)
+        release = self.create_slow("Offline")
+        self.do("resource online slow --wait")
+        restore = self.spawn("backup", "--restore", folder, env={
+            **os.environ, "TEST_MONOTONIC_CLOCK": clock,
+            "LD_PRELOAD": f"{BUILD}/tests/system/replication/stepped-clock.so"})
+        self.assertIn("still waiting", restore.stderr.readline())
+        os.symlink("300", clock)
+        code = restore.wait(LIMIT)
+        release()
+        until(lambda: (listed := run("resource", "list").stdout) and "slow" not in listed)
+        self.assertEqual(code, 124)
+        self.assertIn("the service has not restarted", restore.stderr.read())
 
     def test_lines_of_a_watch(self):
         since = self.revision()
