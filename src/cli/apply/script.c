@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stddef.h>
 #include <stdlib.h>
 
 #include "base/array.h"
@@ -169,19 +170,21 @@ static bool is_identity_line(const char *line)
            script_begins_with(line, IDENTITY_LINE);
 }
 
-/* Returns whether the line is "# clusport resource offline|unset [--] 'NAME' ... #". */
+/* Returns whether the line has `start`, perhaps "-- ", quoted words, and `ending`. */
+static bool is_remark_of_form(const char *line, const char *start, const char *ending)
+{
+    if (!script_begins_with(line, start))
+        return false;
+    const char *name = line + strlen(start), *end = line + measure_script_line(line);
+    name += script_begins_with(name, "-- ") ? strlen("-- ") : 0;
+    return *name == '\'' && end - name > (ptrdiff_t)strlen(ending) + 1 &&
+           script_begins_with(end - strlen(ending), ending);
+}
+
 static bool is_remark_line(const char *line)
 {
-    static const char *const starts[] = {"# clusport resource offline ",
-                                         "# clusport resource unset "};
-    for (size_t i = 0; i < ARRAY_SIZE(starts); i++) {
-        if (!script_begins_with(line, starts[i]))
-            continue;
-        const char *name = line + strlen(starts[i]), *end = line + measure_script_line(line);
-        name += script_begins_with(name, "-- ") ? strlen("-- ") : 0;
-        return *name == '\'' && end - name > 4 && script_begins_with(end - 3, "' #");
-    }
-    return false;
+    return is_remark_of_form(line, "# clusport resource offline ", "' #") ||
+           is_remark_of_form(line, "# clusport resource unset ", "'" UNSET_REMARK_END);
 }
 
 /* Returns whether the command only sets options of a shell that change no command's meaning. */

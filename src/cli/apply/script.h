@@ -28,8 +28,8 @@ struct place script_place_of(const struct script_command *c, const char *word);
 /* The callbacks for commands return 0 or an exit code. Their messages get the command's place. */
 struct script_reader {
     int (*on_command)(void *context, const struct script_command *c);
-    /* An export says with `# clusport resource offline|unset 'NAME' ... #` that a resource was
-     * stopped or lacked a secret. A shell must not act on that. `c` has at least four words. */
+    /* An export says with a commented `clusport resource offline|unset 'NAME' ...` that a resource
+     * was stopped or lacked a secret. A shell must not act on that. `c` has at least four words. */
     int (*on_remark)(void *context, const struct script_command *c);
     /* `identity` is the text after "# end of ", which begins with "cluster". */
     void (*on_identity)(void *context, struct place place, const char *identity);

@@ -258,8 +258,11 @@ static void put_unset_secrets(struct script *s, const char *resource)
         return;
     JSON_FOREACH (each, s->own.secret_names) {
         const char *name = json_string_value(each);
-        if (!has_setting_named(&s->own, name))
-            put_command(s, "# clusport resource unset", resource, &name, 1);
+        if (has_setting_named(&s->own, name))
+            continue;
+        begin_command(s, "# clusport resource unset", resource, *name == '-');
+        put_script_word(s, " ", name);
+        put_script_text(s, UNSET_REMARK_END "\n");
     }
 }
 

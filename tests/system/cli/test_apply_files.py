@@ -10,6 +10,7 @@ from commands import DUMMY, CliTest, outcome, run_shell
 from files import write
 from harness import CLUSPORT, LIMIT, main
 
+OBEYED = "# apply obeys this comment"
 SECRET = "hunter2"
 APP = "clusport resource create --or-update app --group web --type 'Generic Application'"
 # The capability only lets the reader run a build in a private home.
@@ -30,10 +31,10 @@ class Machine(Applying, CliTest):
 class Syntax(Machine):
     def test_a_comment_ends_with_its_line(self):
         self.apply(0, [GROUP, self.app("app")])
-        for verb in "offline", "unset":
-            lines = [GROUP, f"# clusport resource {verb} 'bob's' #", self.app("app") + "# it's new"]
+        for verb, end in ("offline", "#"), ("unset", OBEYED):
+            lines = [GROUP, f"# clusport resource {verb} 'bob's' {end}", self.app("app") + "# it's new"]
             self.assertIn("input:2: the closing quote is missing", self.apply(2, lines, "--prune"))
-        self.apply(0, [GROUP, "# it's \\", self.app("app"), "# clusport resource unset '--' #"], "--prune", "--dry-run")
+        self.apply(0, [GROUP, "# it's \\", self.app("app"), f"# clusport resource unset '--' {OBEYED}"], "--prune", "--dry-run")
 
     def test_the_end_line_needs_no_line_feed(self):
         self.apply(0, [GROUP])
@@ -59,7 +60,7 @@ class Syntax(Machine):
     def test_a_last_backslash_hides_no_comment(self):
         self.apply(0, [GROUP, f"{APP} CommandLine=true Environment=A=1"])
         start = f"{GROUP}\n{APP} CommandLine=true \\\n"
-        remark = "# clusport resource unset 'app' 'Environment' #"
+        remark = f"# clusport resource unset 'app' 'Environment' {OBEYED}"
         self.assertIn("cluster 'other'", self.apply(1, f"{GROUP}\n{APP} CommandLine=false \\\n# end of cluster 'other'\n"))
         self.apply(0, [start + remark])
         self.assertEqual(self.value(), [])
@@ -94,6 +95,11 @@ class Directories(Machine):
 
 
 class Secrets(Machine):
+    def test_a_disabled_line_removes_no_secret(self):
+        self.apply(0, [GROUP, self.app("app", more="Environment=A=1")])
+        for end in "", " #", " # later":
+            self.assertIn("kept: Environment", self.apply(0, [GROUP, self.app("app"), f"# clusport resource unset 'app' 'Environment'{end}"]))
+
     def test_an_export_takes_back_a_new_secret(self):
         self.apply(0, [GROUP, self.app("app")])
         script = self.done("export")
