@@ -26,6 +26,8 @@ class TypicalCommits(Commits, OnNodes):
     seeds = [2]
     kills = [3, 14]
     restarts_provider_in_maintenance = True
+    prunes_beside_maintenance = False
+    restarts_with_alternatives = False
 
 
 class OnlyOnPacemaker(OnNodes):
@@ -179,7 +181,7 @@ class OnlyOnPacemaker(OnNodes):
         self.command("resource", "maintenance", "server", "on")
         self.addCleanup(self.command, "resource", "maintenance", "server", "off")
         self.take_starts()
-        self.assertRegex(self.apply(0, [GROUP, self.app("server", 2)]), "warning: .* old properties .*: server")
+        self.assertRegex(self.apply(0, [GROUP, self.app("server", 2)]), "warning: .* old properties.*: server")
         self.assertEqual(self.take_starts(), [])
 
     def test_a_start_in_maintenance_mode_is_refused_first(self):

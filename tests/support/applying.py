@@ -88,6 +88,8 @@ class Commits(Applying):
     nodes = ["node1"]
     seeds = range(1, 5)
     restarts_provider_in_maintenance = False
+    prunes_beside_maintenance = True
+    restarts_with_alternatives = True
 
     def test_one_export_over_another(self):
         def make(configuration):
@@ -179,14 +181,18 @@ class Commits(Applying):
     def test_maintenance_holds_off_restarts_and_deletions(self):
         def site(db, server):
             return [GROUP, self.app("db", db), self.app("server", server), depend("server", "db")]
-        self.apply(0, [*site(1, 1), self.app("old"), ONLINE])
+        self.apply(0, [*site(1, 1), self.app("old"), self.app("unrelated"), ONLINE])
         self.command("resource", "maintenance", "server", "on")
         try:
             self.take_starts()
-            self.assertRegex(self.apply(1, [*site(1, 1), "clusport resource offline db"]), "maintenance|unmanaged")
-            said = self.apply(0, site(2, 2), "--prune")
+            kept = [] if self.prunes_beside_maintenance else ["unrelated"]
+            plan = self.plan(3 if kept else 0, [*site(1, 1), self.app("old")], "--prune")
+            self.assertEqual([each["name"] for each in plan.get("not_deleted", [])], kept)
+            self.assertCountEqual(self.field("group", "web", "resources"), ["db", "server", "old", *kept])
+            said = self.apply(3, site(2, 2), "--prune")
+            self.assertIn("not deleted: resource 'old'", said)
             at_once = ["db 2"] if self.restarts_provider_in_maintenance else []
-            self.assertRegex(said, "warning: .* old properties .*: " + ("server" if at_once else "db, server"))
+            self.assertRegex(said, "warning: .* old properties; run `clusport apply` again after the maintenance: " + ("server" if at_once else "db, server"))
             self.assertEqual("restart 'db'" in said, bool(at_once), said)
             self.assertEqual(self.plan(3, site(2, 2), "--dry-run", "--prune")["actions"], [])
             self.assertEqual((read(f"{self.folder}/starts").splitlines(), self.states("old")), (at_once, ["Online"]))
@@ -194,6 +200,29 @@ class Commits(Applying):
             self.command("resource", "maintenance", "server", "off")
         self.apply(0, site(2, 2), "--prune")
         until(lambda: read(f"{self.folder}/starts").splitlines() == ["db 2", "server 2"])
+
+    def test_an_offline_line_in_maintenance_has_the_verdict_of_its_command(self):
+        lines = [GROUP, self.app("server")]
+        for words in "group offline web", "resource offline server":
+            self.apply(0, [*lines, ONLINE])
+            self.command("resource", "maintenance", "server", "on")
+            try:
+                code = self.attempt_command(*words.split(), "--dry-run").returncode
+                said = self.apply(code, [GROUP, self.app("server", 2), f"clusport {words}"])
+                self.assertEqual(self.states("server"), ["Online" if code else "Offline"])
+                self.assertNotRegex(said, "old properties|not managed, so")
+            finally:
+                self.attempt_command("resource", "maintenance", "server", "off")
+
+    def test_the_restart_of_all_alternatives_is_planned_as_the_engine_does_it(self):
+        def site(version):
+            return [GROUP, self.app("first", version), self.app("second"), self.app("server"), self.app("proxy"),
+                    depend("second", "first"), depend("server", "[first] or [second]"), depend("proxy", "server")]
+        self.apply(0, [*site(1), ONLINE])
+        self.take_starts()
+        followers = ["server", "proxy"] if self.restarts_with_alternatives else []
+        self.assertCountEqual([a["resource"] for a in self.plan(0, site(2))["actions"]], ["first", "second", *followers])
+        self.assertCountEqual([start.split()[0] for start in self.take_starts()], ["first", "second", *followers])
 
     def test_a_start_takes_no_other_group_along(self):
         self.addCleanup(self.apply, 0, ["clusport group delete base --recursive"], "--prune")

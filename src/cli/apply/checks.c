@@ -417,7 +417,8 @@ static void warn_of_deferred_restarts(const struct plan *p)
         cli_note(
             p->cli,
             "warning: these are in maintenance or unmanaged, or such a resource depends on them, "
-            "so they keep running with their old properties until that ends: %s",
+            "so they keep running with their old properties; run `clusport apply` again after the "
+            "maintenance: %s",
             some);
 }
 

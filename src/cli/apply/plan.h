@@ -52,6 +52,7 @@ struct plan_object {
     bool is_online, is_up, has_failed;
     bool has_recovered; /* it has a failure on record */
     bool is_unmanaged;  /* it is in maintenance, or Pacemaker leaves it alone for another reason */
+    bool may_be_stale;  /* Pacemaker leaves it alone, and so does not compare its parameters */
     bool is_settling;   /* Pacemaker has yet to apply its parameters, or those of a provider */
     char *node;         /* NULL for a new one */
 
@@ -67,7 +68,7 @@ struct plan_object {
 
     /* These are the effects. */
     bool is_pruned;       /* it is a leftover that this run deletes */
-    bool is_spared;       /* its restart would interrupt a resource in maintenance */
+    bool is_spared;       /* its restart or deletion could harm a resource in maintenance */
     bool runs;            /* it should run afterwards */
     bool follows_stopped; /* the group starts after one in which something stays stopped */
     bool is_barred;       /* a line stops it, or a provider that it needs */

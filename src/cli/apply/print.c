@@ -26,7 +26,7 @@ static void add_planned_change(const struct plan_object *o, json_t *plan)
         return;
     json_t *entry = plan_object_to_json(o);
     if (o->is_leftover && !o->is_pruned) {
-        if ((o->group ? o->group : o)->is_spared)
+        if (o->is_spared)
             json_put(entry, "obstacle", json_string("unmanaged"));
         json_push(json_object_get(plan, "leftovers"), entry);
         return;
@@ -77,7 +77,7 @@ static json_t *list_planned_actions(const struct plan *p)
 /* Returns why the resource does not run as the files say although no step is for it, or NULL. */
 static const char *name_plan_obstacle(const struct plan_object *r)
 {
-    if (r->is_unmanaged)
+    if (r->is_unmanaged && !r->goes_down)
         return "unmanaged";
     if (plan_action_of(r) || r->may_restart)
         return NULL;
@@ -170,9 +170,9 @@ json_t *plan_list_undeleted(const struct plan *p)
     json_t *all = or_exit(json_array());
     PLAN_FOREACH (g, p->groups) {
         PLAN_FOREACH (r, g->members)
-            if (r->is_pruned && !r->is_gone)
+            if (p->options.prunes && r->is_leftover && !r->is_gone)
                 json_push(all, plan_object_to_json(r));
-        if (g->is_pruned && !g->is_gone)
+        if (p->options.prunes && g->is_leftover && !g->is_gone)
             json_push(all, plan_object_to_json(g));
     }
     return all;
@@ -285,7 +285,7 @@ int print_plan_text(const json_t *plan)
     print_plan_obstacles(plan, "unmanaged", "not managed, so not kept as the files say",
                          "end the maintenance, or unset Pacemaker.is-managed");
     print_plan_obstacles(plan, "restart-pending", "running with earlier properties",
-                         "the restart waits for a maintenance, or for Pacemaker");
+                         "run `clusport apply` again after the maintenance, or wait for Pacemaker");
     print_plan_obstacles(plan, "down", "not running",
                          "'clusport status' says why, and `clusport group online` tries again");
     JSON_FOREACH (o, json_object_get(plan, "not_compared"))

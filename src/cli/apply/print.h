@@ -8,7 +8,7 @@
 json_t *plan_to_json(const struct plan *p);
 /* Prints that for people. Returns an exit code. */
 int print_plan_text(const json_t *plan);
-/* Returns the leftovers that the plan deletes, and that are still there. */
+/* Returns the leftovers that are still there in spite of --prune. */
 json_t *plan_list_undeleted(const struct plan *p);
 
 #endif

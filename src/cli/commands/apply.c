@@ -129,13 +129,17 @@ static int make_checked_plan(struct plan *p, const struct deadline *deadline)
     return exit_code ? exit_code : refuse_starts_under_old_leader(p);
 }
 
-static void report_undeleted_objects(const struct plan *p, json_t *plan)
+/* Returns the run's exit code. A leftover that stays for a maintenance makes --prune fail too. */
+static int report_undeleted_objects(const struct plan *p, json_t *plan, int exit_code)
 {
-    json_t *undeleted = plan_list_undeleted(p);
-    json_put(plan, "not_deleted", undeleted);
+    json_auto_t *undeleted = plan_list_undeleted(p);
+    if (exit_code == 0 && json_array_size(undeleted) == 0)
+        return EXIT_DONE;
+    json_put(plan, "not_deleted", json_incref(undeleted));
     JSON_FOREACH (o, undeleted)
         cli_note(p->cli, "not deleted: %s '%s'", json_text_field(o, "kind"),
                  json_text_field(o, "name"));
+    return exit_code ? exit_code : EXIT_FALSE;
 }
 
 /* People get the plan before its first step. Programs get it at the end, with "changed". */
@@ -151,9 +155,7 @@ static int show_and_follow_plan(struct plan *p, const struct deadline *deadline)
         cli->has_changed = has_steps;
         exit_code = json_is_set(plan, "differs") ? EXIT_FALSE : EXIT_DONE;
     } else if (exit_code == 0) {
-        exit_code = plan_carry_out(p, deadline);
-        if (exit_code != 0)
-            report_undeleted_objects(p, plan);
+        exit_code = report_undeleted_objects(p, plan, plan_carry_out(p, deadline));
         if (exit_code == 0 && has_steps && !cli->json)
             puts("applied");
     }
