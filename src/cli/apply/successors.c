@@ -238,13 +238,15 @@ static int find_predecessors(struct claim_search *s, struct plan_object *r)
     const char *claim;
     json_t *each;
     json_object_foreach (then, claim, each) {
-        JSON_FOREACH (name, json_object_get(s->given_up, claim)) {
+        const json_t *names = json_object_get(s->given_up, claim);
+        /* Equal resources may run side by side on purpose, as workers do. */
+        json_auto_t *now =
+            names && has_text_prefix(claim, TWIN_CLAIM) ? list_present_claims(s, r) : NULL;
+        if (json_object_get(now, claim))
+            continue;
+        JSON_FOREACH (name, names) {
             struct plan_object *old = map_get(s->plan->resources_by_name, json_string_value(name));
-            /* Equal resources may run side by side on purpose, as workers do. */
-            json_auto_t *now =
-                has_text_prefix(claim, TWIN_CLAIM) ? list_present_claims(s, r) : NULL;
-            const int exit_code =
-                json_object_get(now, claim) ? 0 : note_successor(s->plan, r, old, claim);
+            const int exit_code = note_successor(s->plan, r, old, claim);
             if (exit_code != 0)
                 return exit_code;
         }
