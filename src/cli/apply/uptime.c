@@ -13,14 +13,18 @@ static struct plan_object *group_of_planned(struct plan_object *o)
 }
 
 /* Returns an object whose keys are the resources for which a wait would not end at once, or that
- * have a loss. The value is the detail of such a loss. Returns NULL if the states are unknown. */
-static json_t *read_unfinished_resources(const struct applying *a)
+ * have a loss. The value is the detail of such a loss. Returns NULL if the states are unknown.
+ * Only the entries for `awaited` are certain: a plan may wait for each new provider in turn, so
+ * a wait for one resource does not read all. */
+static json_t *read_unfinished_resources(const struct applying *a, struct plan_list awaited)
 {
     enum { NAME, PROGRESS, DETAIL, PART_COUNT };
     static const DWORD parts[] = {ClusportPartName, ClusportPartToOnline, ClusportPartDetail};
+    const bool is_single = awaited.count == 1 && awaited.items[0]->group;
     _cleanup_parts_ CLUSPORT_OBJECTS *all = read_object_parts(
         a->cli->cluster,
         (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_RESOURCE),
+                         .pszName = is_single ? awaited.items[0]->name : NULL,
                          .pdwParts = parts,
                          .cParts = PART_COUNT});
     if (!all || (*all->szStale && strcmp(all->szStale, "checking") != 0))
@@ -40,7 +44,7 @@ static json_t *read_unfinished_resources(const struct applying *a)
 int await_online_objects(const struct applying *a, struct plan_list all)
 {
     for (bool has_waited = all.count > 0; has_waited;) {
-        json_auto_t *unfinished = read_unfinished_resources(a);
+        json_auto_t *unfinished = read_unfinished_resources(a, all);
         has_waited = false;
         PLAN_FOREACH (o, all) {
             const bool is_done =
@@ -87,7 +91,7 @@ static void take_uptime_event(struct uptime_watch *w, const CLUSPORT_NOTIFICATIO
 /* A loss is no failure yet: a job that has finished has one too, until its agent has checked it. */
 static void note_lasting_losses(struct uptime_watch *w)
 {
-    json_auto_t *unfinished = read_unfinished_resources(w->a);
+    json_auto_t *unfinished = read_unfinished_resources(w->a, w->resources);
     w->is_disturbed |= !unfinished;
     PLAN_FOREACH (r, w->resources) {
         const json_t *reason =
