@@ -50,18 +50,36 @@ static int warn_of_container(const char *line, struct buffer *warnings)
     return r == 0 && warning ? buffer_printf(warnings, "; %s", warning) : r;
 }
 
-static int warn_of_private_values(const struct request *r, const struct object *o,
-                                  const struct property_table *changes, struct buffer *warnings)
+/* Returns the entry of `agents` with the type's "definition" and the "source" of its agent, after
+ * reading these if it is new. Returns NULL if out of memory. */
+static const json_t *read_agent_once(const struct request *r, const struct resource_type *type,
+                                     json_t *agents)
 {
+    const char *text = type->definition;
+    json_t *entry = json_object_get(agents, text);
+    if (entry)
+        return entry;
+    const struct agent_options options = {.ocf_path = r->service->options->ocf_path};
     _cleanup_(buffer_fini) struct buffer source = {0};
     json_auto_t *definition = NULL;
-    if (o->type == OBJECT_RESOURCE) {
-        const struct agent_options agents = {.ocf_path = r->service->options->ocf_path};
-        const char *json = ((const struct resource *)o)->resource_type->definition;
-        if (json_text_parse(json, strlen(json), NULL, &definition) == -ENOMEM ||
-            agent_source_read(&agents, definition, &source) < 0)
-            return -ENOMEM;
-    }
+    if (json_text_parse(text, strlen(text), NULL, &definition) == -ENOMEM ||
+        agent_source_read(&options, definition, &source) < 0)
+        return NULL;
+    entry = json_pack("{s:O*, s:o}", "definition", definition, "source",
+                      json_string_nocheck(source.size > 0 ? (const char *)source.data : ""));
+    return json_object_set_new_nocheck(agents, text, entry) == 0 ? entry : NULL;
+}
+
+static int warn_of_private_values(const struct request *r, const struct object *o,
+                                  const struct property_table *changes, json_t *agents,
+                                  struct buffer *warnings)
+{
+    const json_t *agent = NULL;
+    if (o->type == OBJECT_RESOURCE &&
+        !(agent = read_agent_once(r, ((const struct resource *)o)->resource_type, agents)))
+        return -ENOMEM;
+    const json_t *definition = json_object_get(agent, "definition");
+    const char *source = json_string_value(json_object_get(agent, "source"));
     for (size_t i = 0; i < changes->count; i++) {
         const struct property *p = &changes->items[i], *old = property_find(&o->private_, p->name);
         if (p->format != PROPERTY_SZ || p->size <= 1 || is_yes_or_no(p->data) ||
@@ -74,8 +92,7 @@ static int warn_of_private_values(const struct request *r, const struct object *
             return -ENOMEM;
         /* The warning leaves the value out, because it may be a secret. */
         if (is_cluster_switch(p->name) ||
-            (parameter && source.size > 0 &&
-             metadata_wants_boolean((const char *)source.data, parameter, p->data)))
+            (parameter && source && metadata_wants_boolean(source, parameter, p->data)))
             buffer_printf(warnings, "; the value of %s is neither yes nor no: use true or false",
                           p->name);
     }
@@ -83,7 +100,7 @@ static int warn_of_private_values(const struct request *r, const struct object *
 }
 
 int warn_of_property_list(const struct request *r, const struct object *o,
-                          const struct model_command *set, struct buffer *warnings)
+                          const struct model_command *set, json_t *agents, struct buffer *warnings)
 {
     _cleanup_(property_table_fini) struct property_table changes = {0};
     if (!o || set->size == 0)
@@ -93,10 +110,10 @@ int warn_of_property_list(const struct request *r, const struct object *o,
         return result == -ENOMEM ? result : 0;
     if (set->kind == COMMAND_SET_COMMON_PROPERTIES)
         return property_effects_warn(request_model(r), o, &changes, warnings);
-    return warn_of_private_values(r, o, &changes, warnings);
+    return warn_of_private_values(r, o, &changes, agents, warnings);
 }
 
-static int warn_of_creation(const struct request *r, const struct model_command *in,
+static int warn_of_creation(const struct request *r, const struct model_command *in, json_t *agents,
                             struct buffer *warnings)
 {
     struct creation c;
@@ -114,19 +131,20 @@ static int warn_of_creation(const struct request *r, const struct model_command 
     }
     if (code)
         return 0;
-    const int result = warn_of_property_list(r, &c.draft.o, &c.common, warnings);
-    return result < 0 ? result : warn_of_property_list(r, &c.draft.o, &c.private_, warnings);
+    const int result = warn_of_property_list(r, &c.draft.o, &c.common, agents, warnings);
+    return result < 0 ? result
+                      : warn_of_property_list(r, &c.draft.o, &c.private_, agents, warnings);
 }
 
 /* Ends before the reply would be cut. */
 static int warn_of_reconfiguration(const struct request *r, const struct model_command *in,
-                                   struct buffer *warnings)
+                                   json_t *agents, struct buffer *warnings)
 {
     const struct model_command *part;
     COMMAND_PARTS_FOREACH (part, in) {
         _cleanup_(buffer_fini) struct buffer own = {};
         const struct object *o = find_object(r, OBJECT_RESOURCE, part->object_id);
-        if (warn_of_property_list(r, o, part, &own) < 0 || buffer_failed(&own))
+        if (warn_of_property_list(r, o, part, agents, &own) < 0 || buffer_failed(&own))
             return -ENOMEM;
         if (own.size > 0)
             buffer_printf(warnings, "; resource '%s':%.*s", o->name, (int)own.size - 1,
@@ -137,22 +155,24 @@ static int warn_of_reconfiguration(const struct request *r, const struct model_c
     return 0;
 }
 
-static int warn_of_command(const struct request *r, const struct model_command *in,
+static int warn_of_command(const struct request *r, const struct model_command *in, json_t *agents,
                            struct buffer *warnings)
 {
     if (in->kind == COMMAND_SET_COMMON_PROPERTIES || in->kind == COMMAND_SET_PRIVATE_PROPERTIES)
-        return warn_of_property_list(r, find_object(r, in->object_type, in->object_id), in,
+        return warn_of_property_list(r, find_object(r, in->object_type, in->object_id), in, agents,
                                      warnings);
     if (in->kind == COMMAND_RECONFIGURE)
-        return warn_of_reconfiguration(r, in, warnings);
-    return in->kind == COMMAND_CREATE_RESOURCE && in->size > 0 ? warn_of_creation(r, in, warnings)
-                                                               : 0;
+        return warn_of_reconfiguration(r, in, agents, warnings);
+    return in->kind == COMMAND_CREATE_RESOURCE && in->size > 0
+               ? warn_of_creation(r, in, agents, warnings)
+               : 0;
 }
 
 uint32_t setting_warnings_prepare(struct request *r, const struct model_command *command)
 {
     _cleanup_(buffer_fini) struct buffer warnings = {0};
-    if (warn_of_command(r, command, &warnings) < 0 || buffer_failed(&warnings))
+    json_auto_t *agents = json_object();
+    if (!agents || warn_of_command(r, command, agents, &warnings) < 0 || buffer_failed(&warnings))
         return ERR_NOT_ENOUGH_MEMORY;
     if (warnings.size == 0)
         return ERR_SUCCESS;

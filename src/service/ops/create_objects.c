@@ -83,7 +83,8 @@ static uint32_t read_new_object(struct request *r, struct reader *in, struct new
 /* ---- checks ---- */
 
 static uint32_t check_new_list(struct request *r, const struct object *draft,
-                               const struct model_command *set, struct part_warnings *warnings)
+                               const struct model_command *set, json_t *agents,
+                               struct part_warnings *warnings)
 {
     const struct model *m = request_model(r);
     const enum property_scope scope =
@@ -105,7 +106,7 @@ static uint32_t check_new_list(struct request *r, const struct object *draft,
     }
     if (reason)
         log_warning("unusual_value name=%s reason=%s", log_quote(draft->name), log_quote(reason));
-    if (warn_of_property_list(r, draft, set, &own) < 0 || buffer_append(&own, "", 1) < 0)
+    if (warn_of_property_list(r, draft, set, agents, &own) < 0 || buffer_append(&own, "", 1) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     if (own.size > 1)
         part_warnings_add(warnings, draft->name, (const char *)own.data + strlen("; "));
@@ -129,7 +130,7 @@ static uint32_t check_disk_has_device(struct request *r, const struct new_object
 
 /* An agent becomes a type with its first resource, and then demands nothing of the values. */
 static uint32_t check_object_to_create(struct request *r, const struct new_object *o,
-                                       struct part_warnings *warnings)
+                                       json_t *agents, struct part_warnings *warnings)
 {
     const struct resource_type *type =
         o->type ? model_resource_type(request_model(r), o->type) : NULL;
@@ -151,9 +152,9 @@ static uint32_t check_object_to_create(struct request *r, const struct new_objec
                                           type ? (struct resource_type *)type : &future,
                                       .verified = true};
     const struct object *draft = o->group ? &resource.o : &group.o;
-    uint32_t code = check_new_list(r, draft, &o->common, warnings);
+    uint32_t code = check_new_list(r, draft, &o->common, agents, warnings);
     if (!code)
-        code = check_new_list(r, draft, &o->private_, warnings);
+        code = check_new_list(r, draft, &o->private_, agents, warnings);
     return code ? code : check_disk_has_device(r, o);
 }
 
@@ -298,11 +299,12 @@ PRIVATE_OPERATION(CreateObjects)
     if (!model_cluster(request_model(r)))
         return ERR_CLUSTER_NODE_NOT_READY;
     struct new_object *all = request_alloc(r, a->count * sizeof(*all));
-    uint32_t code = all ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+    json_auto_t *agents = json_object();
+    uint32_t code = all && agents ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
     for (size_t i = 0; i < a->count && !code; i++) {
         code = read_new_object(r, &in, &all[i]);
         if (!code)
-            code = check_object_to_create(r, &all[i], &warnings);
+            code = check_object_to_create(r, &all[i], agents, &warnings);
     }
     if (code || in.failed || reader_left(&in) > 0)
         return code ? code : ERR_INVALID_DATA;

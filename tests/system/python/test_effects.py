@@ -3,14 +3,16 @@
 """Goes through src/base/property_effects.def: a property applies, or its change causes a warning.
 tests/unit/pacemaker-adapter/test_effects.c asks the scheduler about the rest."""
 
+import os
 import re
 import subprocess
 from ctypes import c_void_p
 
 import clusport
+from applying import GROUP, Applying
 from clusport import _api, _values
-from commands import CommandTest, outcome
-from files import read
+from commands import CliTest, CommandTest, outcome
+from files import read, write_script
 from harness import BUILD, LIMIT, SOURCE, main, until
 from scripted_adapter import PacemakerTest, group, resource
 
@@ -245,6 +247,34 @@ class Pacemaker(PacemakerTest):
         until(lambda: self.requests)
         self.assertEqual((self.requests[0]["command"], self.requests[0]["group"]),
                          ("hold", group("held")["id"]))
+
+
+class LargeAgent(Applying, CliTest):
+    SIZE = 500_000
+
+    def setUp(self) -> None:
+        self.service = self.new_service()
+        agents = f"{self.service.folder}/ocf"
+        os.makedirs(f"{agents}/acme")
+        for name, kind in ("plain", "string"), ("switch", "boolean"):
+            write_script(f"{agents}/acme/{name}", f"""[ $1 = monitor ] && exit 7; exit 0
+                <parameter name="mode"><content type="{kind}"/></parameter> {"#" * self.SIZE}""")
+        self.service.start(options=["--ocf-path", agents])
+        self.prepare(self.service.folder, self.service.environment)
+
+    def count_read_bytes(self) -> int:
+        return int(read(f"/proc/{self.service.process.pid}/io").split()[1])
+
+    def test_a_change_of_many_resources_does_not_read_the_agent_of_each(self) -> None:
+        def site(value: str) -> list[str]:
+            return [GROUP, *(f"clusport resource create r{i} --group web --unchecked --type ocf:acme:{name} mode={value}"
+                             for i, name in enumerate(["plain"] * 30 + ["switch"] + ["plain"] * 30))]
+        self.apply(0, site("yes"))
+        before = self.count_read_bytes()
+        output = self.apply(0, site("ture"))
+        self.assertLess(self.count_read_bytes() - before, 30 * self.SIZE)
+        self.assertIn("'r30': the value of mode is neither yes nor no", output)
+        self.assertEqual(output.count("neither yes nor no"), 1)
 
 
 if __name__ == "__main__":
