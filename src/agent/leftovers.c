@@ -2,7 +2,6 @@
 #include "agent/leftovers.h"
 
 #include <dirent.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -19,12 +18,17 @@ struct leftovers {
     sd_event_source *pass;
 };
 
+/* Each deletion examines all files, so only the parts of a name with a GUID's first and last hyphen
+ * are looked up. */
 static bool names_deleted_resource(const struct leftovers *l, const char *name)
 {
-    char id[GUID_TEXT_SIZE];
+    constexpr size_t FIRST_HYPHEN = 8;
+    constexpr size_t LAST_HYPHEN = 23;
+    char id[GUID_TEXT_SIZE] = "";
 
-    for (; snprintf(id, sizeof(id), "%s", name) >= GUID_TEXT_SIZE - 1; name++)
-        if (map_get(l->deleted, id))
+    for (size_t left = strlen(name); left >= sizeof(id) - 1; left--, name++)
+        if (name[FIRST_HYPHEN] == '-' && name[LAST_HYPHEN] == '-' &&
+            map_get(l->deleted, memcpy(id, name, sizeof(id) - 1)))
             return true;
     return false;
 }
