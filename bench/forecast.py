@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What the forecast of `clusport check` costs: forecast.py BUILD. Root; it takes some minutes.
+"""What `clusport preview` and the forecast of `clusport check` cost: forecast.py BUILD [--previews]. Root; it takes some minutes.
 
-One node runs only Pacemaker's CIB manager, which holds the CIB of a made-up cluster. An adapter follows it."""
+For the forecast, one node runs only Pacemaker's CIB manager, which holds the CIB of a made-up cluster. An adapter follows it."""
 
 import json
 import os
@@ -14,6 +14,8 @@ import tempfile
 import time
 from pathlib import Path
 from typing import Any
+
+from cost import QUICK_START, read_parts
 
 KEY = "00000000-0000-0000-0000-000000000000"
 DIGESTS = {0: "f2317cad3d54cec5d7d7aa7d0bf35cf8", 10000: "4811cef7f7f94e3a35a70be7916cb2fd"}  # of no parameters
@@ -153,18 +155,56 @@ def count_runs_of_moves(lab: list[str], build: str) -> None:
             run("down")
 
 
-def main() -> None:
-    own = os.path.realpath(__file__)
-    lab = [os.path.join(os.path.dirname(own), "../tools/lab"), "--name", f"bench-{os.getpid()}"]
-    count_runs_of_moves(lab, os.path.realpath(sys.argv[1]))
-    subprocess.run([*lab, "up", "1"], check=True, env={**os.environ, "BUILD": os.path.realpath(sys.argv[1])}, stdout=subprocess.DEVNULL)
+def measure_cpu_s(*command: str) -> float:
+    """Returns the least CPU time of three runs, with that of this node's services and of their children."""
+    def read_cpu_s() -> float:
+        return sum(os.times()[2:4]) + sum(read_parts().values()) / 1e6
+    times = []
+    for _ in range(3):
+        before = read_cpu_s()
+        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+        times.append(read_cpu_s() - before)
+    return min(times)
+
+
+def measure_previews_in_node() -> None:
+    for section, name, value in QUICK_START:
+        subprocess.run(["crm_attribute", "--type", section, "--name", name, "--update", value], check=True)
+    for numbers in range(30), range(30, 300):
+        subprocess.run(["cibadmin", "--create", "--scope", "resources", "--xml-pipe"], text=True, check=True, input="<resources>" + "".join(
+            f'<primitive id="r{r}" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m{r}">'
+            f'<nvpair id="t{r}" name="target-role" value="Stopped"/></meta_attributes></primitive>' for r in numbers) + "</resources>")
+        subprocess.run(["crm_resource", "--wait"], check=True)
+        subprocess.run(["clusport", "check"], check=False, stdout=subprocess.DEVNULL)  # it waits for the forecast
+        cib = subprocess.check_output(["cibadmin", "--query"], text=True)
+        for count in 1, numbers.stop:
+            with tempfile.NamedTemporaryFile("w") as file:
+                print(cib.replace('value="Stopped"', 'value="Started"', count), file=file, flush=True)
+                ours = measure_cpu_s("clusport", "preview", file.name)
+                bare = measure_cpu_s("crm_simulate", "--run", "--xml-file", file.name)
+            print(f"a preview that starts {count} of {numbers.stop} resources: {ours:.2f} s; crm_simulate: {bare:.2f} s", flush=True)
+
+
+def run_in_new_lab(lab: list[str], nodes: int, option: str) -> None:
+    subprocess.run([*lab, "up", str(nodes)], check=True, env={**os.environ, "BUILD": os.path.realpath(sys.argv[1])}, stdout=subprocess.DEVNULL)
     try:
-        subprocess.run([*lab, "node1", own, "--in-node"], check=True)
+        subprocess.run([*lab, "node1", os.path.realpath(__file__), option], check=True)
     finally:
         subprocess.run([*lab, "down"], check=True)
 
 
+def main() -> None:
+    own = os.path.realpath(__file__)
+    lab = [os.path.join(os.path.dirname(own), "../tools/lab"), "--name", f"bench-{os.getpid()}"]
+    run_in_new_lab(lab, 2, "--previews-in-node")
+    if "--previews" not in sys.argv:
+        count_runs_of_moves(lab, os.path.realpath(sys.argv[1]))
+        run_in_new_lab(lab, 1, "--in-node")
+
+
 if sys.argv[1] == "--in-node":
     measure_in_node()
+elif sys.argv[1] == "--previews-in-node":
+    measure_previews_in_node()
 else:
     main()

@@ -3,9 +3,10 @@
 """Measures an event with many named listeners, on one machine: listeners.py BUILD [LISTENERS [NAMES]].
 
 Each listener is a `clusport watch --once-per-cluster` with a name of its own. The CPU time is theirs and the service's,
-without that of their hooks."""
+without that of their hooks. The last measure is a hook that fails, and is retried."""
 
 import glob
+import json
 import os
 import re
 import resource
@@ -27,6 +28,7 @@ MANY = int(sys.argv[2]) if len(sys.argv) > 2 else 300
 NAMES = int(sys.argv[3]) if len(sys.argv) > 3 else 1000
 FEW, MAX_RATIO = MANY // 10, 13
 EVENTS = 9
+BACKLOGS = 1000, 10000
 LIMIT_S = 120
 
 Process = subprocess.Popen[bytes]
@@ -104,6 +106,21 @@ def measure_one_listener(service: Process) -> tuple[float, float]:
     return written / 1024 / EVENTS, max(wakes - 2 * int(seconds + 1), 0) / EVENTS
 
 
+def measure_retry_ms(service: Process, folder: str, backlog: int) -> float:
+    """Returns the CPU time of a hook's second and third attempt, on average, while so many events wait."""
+    position = Path(folder, f"position{backlog}")
+    position.write_text(str(json.loads(ask("status", "--format", "json"))["revision"]))
+    subprocess.run([CLUSPORT, "apply", "-"], check=True, text=True, stdout=subprocess.DEVNULL,
+                   input="".join(f"clusport group create g{backlog}-{i}\n" for i in range(backlog)) + "# end\n")
+    with running(CLUSPORT, "watch", "--position", str(position), "--exec", "echo; exit 75") as watch:
+        assert watch.stdout
+        times = []
+        for _ in range(4):  # the first attempt also starts to read the backlog
+            watch.stdout.readline()
+            times.append(read_cpu_us(service.pid, False) + read_cpu_us(watch.pid, False))
+    return (times[3] - times[1]) / 2000
+
+
 def main() -> None:
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
@@ -122,6 +139,8 @@ def main() -> None:
                                 "--count", "1", "--exec", "true"], check=True, stdout=subprocess.DEVNULL)
             print(f"listeners: an event writes {alone_kib:.0f} KiB with one name, and {measure_one_listener(service)[0]:.0f} KiB "
                   f"with {NAMES}")
+            for backlog in BACKLOGS:
+                print(f"listeners: a failed attempt before {backlog} events: {measure_retry_ms(service, folder, backlog):.1f} ms")
 
 
 if __name__ == "__main__":
