@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
+#include <sysexits.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -180,6 +181,7 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const struct hook_batc
     const int code = WIFEXITED(ending.status) ? WEXITSTATUS(ending.status) : -1;
     if ((code == 126 || code == 127) && command_lacks_program(h->command))
         return process_report_unusable(cli, h->command);
+    h->has_asked_for_retry = code == EX_TEMPFAIL;
     retry_judge_attempt(cli, &h->retry, h->command, b, ending, attempts);
     return EXIT_DONE;
 }

@@ -20,6 +20,7 @@ struct hook {
     uint64_t answers;         /* lines of that process that no event has taken yet */
     ULONGLONG turn;           /* of the next events; 0 without one */
     struct retry_rules retry; /* for --exec */
+    bool has_asked_for_retry; /* the last command of --exec has exited with 75 */
     struct alert alert;
     /* These are for hook_defer_stop(). */
     bool defers_stop, is_finishing;

@@ -62,8 +62,8 @@ json_t *standby_find_holder(struct cli *cli, struct standby *s, const char *name
     return TAKE_PTR(reader);
 }
 
-/* The position does not show that a snapshot is handled. But a watch ends its turn after each
- * failed call, so a turn that lasts does. */
+/* The position does not show that a snapshot is handled. But a turn that lasts does, or else its
+ * holder is retrying, and reports that failure itself. */
 bool standby_is_relieved(struct standby *s, const json_t *reader, ULONGLONG revision,
                          DWORD limit_ms)
 {
@@ -75,4 +75,16 @@ bool standby_is_relieved(struct standby *s, const json_t *reader, ULONGLONG revi
     }
     return (revision != 0 && (ULONGLONG)json_number_field(reader, "revision") >= revision) ||
            (turn != 0 && deadline_left(&s->proven) == 0);
+}
+
+enum turn_standing standby_check_turn(struct cli *cli, const char *name, ULONGLONG turn)
+{
+    /* A node that is cut off still has the old holder in its state. */
+    if (ClusportSync(cli->cluster, NULL) != ERROR_SUCCESS)
+        return TURN_UNCONFIRMED;
+    json_auto_t *reader = fetch_reader(cli->cluster, name);
+    const ULONGLONG present = (ULONGLONG)json_number_field(reader, "turn");
+    if (present != 0 && present != turn)
+        return TURN_REPLACED;
+    return present == turn && has_reader_state(reader, "held") ? TURN_CONFIRMED : TURN_UNCONFIRMED;
 }

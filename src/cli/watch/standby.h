@@ -11,7 +11,7 @@
 struct standby {
     bool is_announced;
     json_int_t turn;        /* the holder's turn when it was last seen, or 0 */
-    struct deadline proven; /* a holder whose hook fails has ended that turn by this time */
+    struct deadline proven; /* the holder's first call in that turn has ended by this time */
 };
 
 /* Returns the reader as ClusportGetJournalStatus() describes it, or NULL. The caller owns it. */
@@ -23,5 +23,9 @@ json_t *standby_find_holder(struct cli *cli, struct standby *s, const char *name
  * `revision` is 0 for a snapshot, and `limit_ms` is the hook's time limit. */
 bool standby_is_relieved(struct standby *s, const json_t *reader, ULONGLONG revision,
                          DWORD limit_ms);
+
+enum turn_standing { TURN_UNCONFIRMED, TURN_CONFIRMED, TURN_REPLACED };
+/* Asks the cluster whether the reader is still held in this turn. It acknowledges no event. */
+enum turn_standing standby_check_turn(struct cli *cli, const char *name, ULONGLONG turn);
 
 #endif

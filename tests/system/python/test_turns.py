@@ -259,6 +259,49 @@ class Hooks(OneMachine):
                                       '[ $CLUSPORT_NAME != g3 ] && exit 75; echo $CLUSPORT_NAME'))
         self.assertEqual(watch.stdout.readline(), "g3\n")
 
+    def fail_after_a_snapshot(self, gate, *options):
+        """Returns a watch whose hook has failed at g2, and does so while the gate exists."""
+        self.add("g1")
+        watch = self.spawn(*self.once("--initial", *options, "--exec",
+                                      f"[ ! -e {gate} ] || exit 7; echo $CLUSPORT_KIND $CLUSPORT_NAME"))
+        self.assertEqual(watch.stdout.readline(), "group.added g1\n")
+        write(gate)
+        self.add("g2")
+        until(lambda: "retrying" in watch.stderr.readline())
+        return watch
+
+    def test_no_snapshot_replaces_the_events_behind_a_failure(self):
+        gate = f"{self.service.folder}/gate"
+        watch = self.fail_after_a_snapshot(gate)
+        turn = self.reader()["turn"]
+        self.do("group delete g1")
+        self.service.restart()
+        self.spawn(*self.once("--initial", "--exec", "true"))
+        os.unlink(gate)
+        self.add("g3")
+        until(lambda: self.reader()["state"] == "held")
+        self.assertEqual(self.reader()["turn"], turn)
+        self.assertEqual([watch.stdout.readline() for _ in range(3)],
+                         ["group.added g2\n", "group.deleted g1\n", "group.added g3\n"])
+
+    def test_a_watch_that_was_replaced_does_not_retry(self):
+        gate = f"{self.service.folder}/gate"
+        watch = self.fail_after_a_snapshot(gate, "--limit", "3s")
+        watch.send_signal(signal.SIGSTOP)
+        successor = self.spawn(*self.once("--initial", "--batch", "--exec", "echo"))
+        successor.stdout.readline()
+        self.do("group delete g2")
+        os.unlink(gate)
+        watch.send_signal(signal.SIGCONT)
+        successor.terminate()
+        self.assertEqual(watch.stdout.readline(), "group.added g1\n")
+
+    def test_a_hook_that_asks_for_a_retry_passes_its_snapshot_on(self):
+        self.add("g1")
+        first = self.spawn(*self.once("--initial", "--exec", "exit 75"))
+        until(lambda: "retrying" in first.stderr.readline())
+        self.assertEqual(self.done(*self.once("--initial", "--count", "1", "--exec", "echo $CLUSPORT_NAME")), "g1\n")
+
     def test_a_pipe_gets_three_attempts_in_three_turns(self):
         self.add("g1")
         hook = self.once("--since", "0", "--pipe", f"head -1 >>{self.log}")
