@@ -201,16 +201,21 @@ static void find_systemd_journal(void)
                  (uintmax_t)st.st_ino == inode;
 }
 
+bool log_goes_to_journal(void)
+{
+    pthread_once(&journal_once, find_systemd_journal);
+    return to_journal;
+}
+
 void log_write(enum log_level level, const char *format, ...)
 {
     if (level > __atomic_load_n(&max_level, __ATOMIC_RELAXED))
         return;
     const int saved_errno = errno;
-    pthread_once(&journal_once, find_systemd_journal);
 
     char raw[LINE_SIZE], line[LINE_SIZE];
     size_t start = 0;
-    if (to_journal)
+    if (log_goes_to_journal())
         start = (size_t)snprintf(line, sizeof(line), "<%d>", (int)level);
 
     va_list args;

@@ -18,6 +18,8 @@ enum log_level {
 void log_set_level(enum log_level max);
 /* Returns the level named "error", "warning", "info" or "debug", or -EINVAL. */
 int log_level_from_name(const char *name);
+/* Returns whether systemd's journal reads stderr. */
+bool log_goes_to_journal(void);
 void log_write(enum log_level level, const char *format, ...) _printf_(2, 3);
 
 /* Writes whole lines to stderr, and never waits for its reader. What the reader does not accept

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <unistr.h>
 
 #include <clusport.h>
@@ -116,6 +117,11 @@ int cli_bad_argument(const struct cli *cli, const char *argument)
                      *argument == '-' ? "'%s' is not understood, or its value is missing or invalid"
                                       : "'%s' is not understood; names with blanks need quotes",
                      argument);
+}
+
+bool wants_routine_notes(void)
+{
+    return isatty(STDERR_FILENO) || log_goes_to_journal();
 }
 
 void cli_note(const struct cli *cli, const char *format, ...)

@@ -32,6 +32,9 @@ int cli_fail(const struct cli *cli, DWORD error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Prints a message that is not an error. `cli` may be NULL. */
 void cli_note(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Returns whether standard error is a terminal or systemd's journal. Only those get notes about a
+ * healthy run, because cron mails any output. */
+bool wants_routine_notes(void);
 /* Returns why this thread's last call failed, as a malloc'ed text for people. */
 char *error_text(DWORD error);
 /* Prints an error whose text already contains the reason. */

@@ -56,7 +56,7 @@ json_t *standby_find_holder(struct cli *cli, struct standby *s, const char *name
     /* The port may have got the turn meanwhile. */
     if (!reader || has_reader_state(reader, "free") || !lacks_turn(port))
         return NULL;
-    if (!s->is_announced)
+    if (!s->is_announced && wants_routine_notes())
         announce_standby(cli, reader);
     s->is_announced = true;
     return TAKE_PTR(reader);

@@ -16,8 +16,8 @@ struct standby {
 
 /* Returns the reader as ClusportGetJournalStatus() describes it, or NULL. The caller owns it. */
 json_t *fetch_reader(HCLUSTER cluster, const char *name);
-/* Returns the reader if another program has its turn, or NULL. The first time it says so. The port
- * must have no events that are delivered and not handled. */
+/* Returns the reader if another program has its turn, or NULL. The first time it says so, if
+ * wants_routine_notes(). The port must have no events that are delivered and not handled. */
 json_t *standby_find_holder(struct cli *cli, struct standby *s, const char *name, HCHANGE port);
 /* Returns whether the holder has got past the event at which this watch's hook has failed. Its
  * `revision` is 0 for a snapshot, and `limit_ms` is the hook's time limit. */

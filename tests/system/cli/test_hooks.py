@@ -344,7 +344,7 @@ class Hooks(CommandTest):
         self.assertEqual([second.stdout.readline() for _ in range(2)],
                          ["first turn\n", "second turn\n"])
         self.assertIsNone(first.poll())
-        self.assertIn("standing by", self.refused(124, *watch, "true", "--timeout", "0"))
+        self.assertEqual(outcome(*watch, "true", "--timeout", "0"), (124, "", ""))  # cron would mail a note
 
     def test_programs_that_take_turns_still_give_up(self):
         watch = ("watch", "--once-per-cluster", "both fail", "--since", str(self.revision()),
