@@ -27,7 +27,8 @@ static uint32_t store_failing_listener(struct request *r)
         .text = text,
         .since_ns = clock_now_ns(CLOCK_REALTIME) - (int64_t)a->failing_ms * NS_PER_MS,
         .remedy = "Repair the hook or its receiver. That program's log has the errors, and says "
-                  "how to replay the events that it has given up."};
+                  "how to replay the events that it has given up. This warning ends "
+                  "with the hook's next success, or when you restart that program."};
     json_auto_t *one = json_array();
     if (!c->failing_listeners)
         c->failing_listeners = json_object();

@@ -36,6 +36,7 @@ class Warnings(Watches):
             self.assertIn("has kept failing for a minute", next(line for line in watch.stderr if "still ends" not in line))
         names = {os.path.realpath(self.position), "exits", "jobs", "snapshot", "reconcile --group a"}
         until(lambda: self.failing() == names)
+        self.assertIn("when you restart that program", str(self.json("status")["problems"]))
         self.service.restart()
         until(lambda: self.failing() == names)
 
