@@ -158,23 +158,37 @@ class Turns(Watches):
                                    f"{NAME}; kill -HUP $PPID", stdin=subprocess.DEVNULL)
         self.assertEqual((watch.communicate(timeout=LIMIT), watch.returncode), (("a\nb\n", ""), 0))
 
+    def noted(self, *arguments):
+        """Returns the outcome of a command whose errors go to systemd's journal."""
+        with open(self.log, "w", encoding="ascii") as journal:
+            file = os.fstat(journal.fileno())
+            watch = self.spawn(*arguments, stderr=journal, env=dict(os.environ, JOURNAL_STREAM=f"{file.st_dev}:{file.st_ino}"))
+        output = watch.communicate(timeout=LIMIT)[0]
+        return watch.returncode, output, read(self.log)
+
     def test_a_standby_names_the_holder_once(self):
         self.add("a")
         holder = self.spawn(*ADDED, *self.since, *self.places[1], "--exec", NAME)
         self.assertEqual(holder.stdout.readline(), "a\n")
         said = f"clusport: watch: standing by: process {holder.pid} on node1 has the turn of --once-per-cluster 'jobs'\n"
         for options in ("--timeout", "0"), ("--initial", "--timeout", "1500ms"):
-            self.assertEqual(outcome(*ADDED, *self.places[1], *options, "--exec", NAME), (124, "", said))
+            self.assertEqual(self.noted(*ADDED, *self.places[1], *options, "--exec", NAME), (124, "", said))
+        screen, terminal = os.openpty()
+        self.addCleanup(os.close, screen)
+        self.spawn(*ADDED, *self.places[1], "--timeout", "0", "--exec", NAME, stderr=terminal)
+        os.close(terminal)
+        self.assertIn(b"standing by", os.read(screen, 4096))
         holder.terminate()
         self.assertEqual(holder.communicate(timeout=LIMIT), ("", ""))
 
     def test_a_stored_position_overrides_since_with_a_note(self):
-        self.add("a", "b")
+        self.add("a", "b", "c")
         for place in self.places:
             watch = *ADDED, *self.since, *place, "--count", "1", "--exec", NAME
             self.assertEqual(outcome(*watch), (0, "a\n", ""))
-            code, output, errors = outcome(*watch)
-            self.assertEqual((code, output), (0, "b\n"))
+            self.assertEqual(outcome(*watch), (0, "b\n", ""))  # cron would mail a note
+            code, output, errors = self.noted(*watch)
+            self.assertEqual((code, output), (0, "c\n"))
             self.assertRegex(errors, rf"^clusport: watch: --since is ignored, because '{place[1]}' has a stored position; continuing after revision \d+\n$")
 
 
