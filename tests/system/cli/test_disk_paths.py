@@ -89,6 +89,10 @@ class SingleMachine(CliTest):
             self.do(f"resource create page{number} --group web {DUMMY} fake={path}")
             self.assertIn("it starts after the disk 'data'", run("resource", "online", f"page{number}", "--wait").stderr, path)
 
+    def test_check_lists_a_quoted_path(self):
+        self.do("resource create app --group web --type 'Generic Application' 'CommandLine=\"/srv/db/My App/run\" now'")
+        self.assertIn("app has its CommandLine on the disk data", run("check").stdout)
+
     def test_no_remedy_hides_the_files_of_a_running_resource(self):
         self.begin_wait()
         self.do("group online web --wait --accept-data-loss")
@@ -115,6 +119,14 @@ class SingleMachine(CliTest):
         result = run_shell("-c", remedy)
         self.assertEqual(result.returncode, 0, result.stderr)
         self.await_state("online", "page")
+
+    def test_a_dependency_on_the_disk_decides_alone(self):
+        self.do(f"resource create spare --group db {DUMMY}", f"resource create app --group db {DUMMY} fake=/srv/db/www",
+                f"resource create front --group db {DUMMY} fake=/srv/db/www",
+                "resource depend app '[data] or [spare]'", "resource depend front app",
+                "resource online spare --wait", "resource online front --wait", "resource restart app", "resource fail app")
+        self.await_state("online", "front")
+        self.assertEqual(self.show("data")["state"], "Offline")
 
     def test_start_beneath_the_disk(self):
         self.do(f"resource create 'my app' --group db {DUMMY} fake=/srv/db/www")
