@@ -22,6 +22,7 @@ static const char *const action_names[] = {
      &(e).from,                                                                                    \
      &(e).to,                                                                                      \
      &(e).disk,                                                                                    \
+     &(e).awaited_disk,                                                                            \
      &(e).unit,                                                                                    \
      &(e).unchecked,                                                                               \
      &(e).last_primary,                                                                            \

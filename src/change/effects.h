@@ -35,6 +35,7 @@ struct effect {
     const char *disk;      /* the resource is not stopped, but loses this disk of another group */
     const char *unit;      /* only this unit stops, which runs without the cluster */
     const char *unchecked; /* why the lag of the promoted replica is unknown */
+    const char *awaited_disk;     /* its restart would wait for this disk; clients do not get it */
     const char *last_primary;     /* the node of the primary that the started replica has missed */
     struct old_replica replica;   /* the resource itself, if it has old data */
     struct old_replica successor; /* a replica with old data that could follow the demoted one */

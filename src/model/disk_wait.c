@@ -141,10 +141,18 @@ static int do_disks_await_user(const struct model *m, const json_t *directories,
 int disk_wait_find(const struct model *m, const json_t *directories, const struct resource *r,
                    struct disk_wait *ret)
 {
-    if (!resource_may_await_disk(r))
+    return disk_wait_find_with(m, directories, r, &r->o.private_, ret);
+}
+
+int disk_wait_find_with(const struct model *m, const json_t *directories, const struct resource *r,
+                        const struct property_table *properties, struct disk_wait *ret)
+{
+    struct resource draft = *r;
+    draft.o.private_ = *properties;
+    if (!resource_may_await_disk(&draft))
         return 0;
-    for (size_t i = 0; i < r->o.private_.count; i++) {
-        const struct property *p = &r->o.private_.items[i];
+    for (size_t i = 0; i < properties->count; i++) {
+        const struct property *p = &properties->items[i];
         if (append_missing_disks(m, directories, r, p, &ret->disks) < 0)
             return -ENOMEM;
         if (ret->disks.count == 0)

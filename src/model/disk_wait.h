@@ -11,7 +11,8 @@
  * A resource never waits for a disk that waits for it: through dependencies, the order of groups,
  * nested disks, or other waits of this kind. A wait that would close a cycle does not begin. */
 
-/* The `number` of a command for online whose client has accepted the loss of data. */
+/* The `number` of an online, a restart or a reconfiguration whose client has accepted the loss of
+ * data. */
 #define ONLINE_BENEATH_DISKS 1u
 
 struct disk_wait {
@@ -24,6 +25,9 @@ struct disk_wait {
  * disk_wait_fini() in both cases. */
 int disk_wait_find(const struct model *m, const json_t *directories, const struct resource *r,
                    struct disk_wait *ret);
+/* Does the same as if the resource had these private properties. */
+int disk_wait_find_with(const struct model *m, const json_t *directories, const struct resource *r,
+                        const struct property_table *properties, struct disk_wait *ret);
 /* Does the same for a start that the engine is holding back, and finds nothing for other
  * resources. */
 int disk_wait_find_present(const struct model *m, const struct resource *r, struct disk_wait *ret);

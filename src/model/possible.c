@@ -224,6 +224,7 @@ int possible_effects_list(const struct model *m, const struct model_command *com
     const struct model_command *part;
     for (size_t i = 0; i < count; i++) {
         ret->reach = MAX(ret->reach, command_find_reach(&commands[i]));
+        ret->restarts |= command_may_restart(&commands[i]);
         COMMAND_PARTS_FOREACH (part, &commands[i])
             if (add_possible_of_part(m, part, ret) < 0)
                 return -ENOMEM;

@@ -27,6 +27,7 @@ struct possible_effects {
     struct resource_edit *edits;
     size_t edit_count;
     bool brings_online;  /* the request is an online */
+    bool restarts;       /* it is a restart or a reconfiguration */
     bool probes_group;   /* it is a start, which first clears the failures on all nodes */
     bool cleans_up;      /* it clears failures, node by node */
     bool drains;         /* it is a drain */

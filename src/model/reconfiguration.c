@@ -110,18 +110,26 @@ uint32_t reconfiguration_check(const struct model *m, const struct model_command
     return parts.rest.failed ? ERR_INVALID_DATA : ERR_SUCCESS;
 }
 
-int reconfiguration_needs_restart(const struct resource *r, const struct model_command *part)
+int reconfiguration_merge_properties(const struct resource *r, const struct model_command *part,
+                                     struct property_table *ret)
 {
-    _cleanup_(property_table_fini) struct property_table changes = {}, after = {};
+    _cleanup_(property_table_fini) struct property_table changes = {};
     int e = property_list_decode(part->data, part->size, &changes);
     for (size_t i = 0; i < r->o.private_.count && e == 0; i++)
-        e = property_set(&after, &r->o.private_.items[i]);
+        e = property_set(ret, &r->o.private_.items[i]);
     for (size_t i = 0; i < changes.count && e == 0; i++) {
         if (property_asks_for_default(&changes.items[i]))
-            property_remove(&after, changes.items[i].name);
+            property_remove(ret, changes.items[i].name);
         else
-            e = property_set(&after, &changes.items[i]);
+            e = property_set(ret, &changes.items[i]);
     }
+    return e < 0 ? -ENOMEM : 0;
+}
+
+int reconfiguration_needs_restart(const struct resource *r, const struct model_command *part)
+{
+    _cleanup_(property_table_fini) struct property_table after = {};
+    const int e = reconfiguration_merge_properties(r, part, &after);
     struct resource draft = *r;
     draft.o.private_ = after;
     resource_compare_with_start(&draft);

@@ -37,6 +37,10 @@ const struct model_command *command_parts_next(struct command_parts *parts);
 
 /* Returns the code with which the model would refuse a part of a RECONFIGURE, or ERROR_SUCCESS. */
 uint32_t reconfiguration_check(const struct model *m, const struct model_command *in);
+/* Lists the private properties that the resource would have after the part. Returns 0 or -ENOMEM;
+ * the caller calls property_table_fini() in both cases. */
+int reconfiguration_merge_properties(const struct resource *r, const struct model_command *part,
+                                     struct property_table *ret);
 /* Returns 1 if the resource would need a restart after the part, 0 if not, or -ENOMEM. */
 int reconfiguration_needs_restart(const struct resource *r, const struct model_command *part);
 /* Returns whether a RECONFIGURE that names the resource gives it a new try. */

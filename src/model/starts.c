@@ -59,6 +59,11 @@ bool command_is_online(const struct model_command *in)
     return in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_ONLINE_RESOURCE;
 }
 
+bool command_may_restart(const struct model_command *in)
+{
+    return in->kind == COMMAND_RESTART_RESOURCE || in->kind == COMMAND_RECONFIGURE;
+}
+
 const struct group *command_find_started_group(const struct model *m,
                                                const struct model_command *in)
 {

@@ -39,7 +39,8 @@ struct starts {
     struct pointer_list groups;    /* the groups that start as a whole */
 };
 
-bool command_is_online(const struct model_command *in); /* of a group or resource */
+bool command_is_online(const struct model_command *in);   /* of a group or resource */
+bool command_may_restart(const struct model_command *in); /* a restart or a reconfiguration */
 /* Returns the group in which the command brings something online, or NULL. */
 const struct group *command_find_started_group(const struct model *m,
                                                const struct model_command *in);

@@ -3,7 +3,9 @@
 #include "base/text.h"
 #include "engine/embedded/manager.h"
 #include "model/disk.h"
+#include "model/disk_wait.h"
 #include "model/reconfiguration.h"
+#include "model/starts.h"
 
 /* Handles the commands for the failover manager. */
 
@@ -462,9 +464,14 @@ uint32_t failover_apply(struct failover *f, const struct model_command *in)
     if (command_find_rival(f->model, in))
         return ERR_SHARING_VIOLATION;
     order_forget_disks(f);
+    _cleanup_(list_fini) struct pointer_list waiters = {};
+    const bool passes_disks =
+        (command_is_online(in) || command_may_restart(in)) && (in->number & ONLINE_BENEATH_DISKS);
+    if (passes_disks && command_may_restart(in))
+        failover_fail_on_error(f, failover_list_disk_waiters(f, in, &waiters));
     uint32_t code = dispatch_command(f, in);
-    if (code == ERR_IO_PENDING)
-        order_apply_override(f, in);
+    if (passes_disks && (code == ERR_SUCCESS || code == ERR_IO_PENDING))
+        order_apply_override(f, in, &waiters);
     failover_start_released(f);
     order_follow(f);
     return code;

@@ -9,6 +9,7 @@
 #include "engine/embedded/nested_disks.h"
 #include "model/disk.h"
 #include "model/disk_wait.h"
+#include "model/reconfiguration.h"
 #include "model/starts.h"
 
 /* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running
@@ -213,20 +214,31 @@ void order_follow_disk(struct failover *f, const struct managed_resource *m)
     f->has_released = true;
 }
 
-void order_apply_override(struct failover *f, const struct model_command *in)
+static void pass_disks_if_waiting(struct failover *f, const struct managed_resource *m)
 {
-    _cleanup_(starts_fini) struct starts starts = {};
-    if (!command_is_online(in) || !(in->number & ONLINE_BENEATH_DISKS))
-        return;
-    failover_fail_on_error(f, command_list_starts(f->model, in, &starts));
-    for (size_t i = 0; i < starts.resources.count; i++) {
-        _cleanup_(disk_wait_fini) struct disk_wait w = {};
-        struct managed_resource *m = managed_of(f, starts.resources.items[i]);
-        if (m->waits_to_start)
-            find_awaited_disks(f, m, &w);
-        /* The client may have meant another loss, such as that by a holder of this disk. */
-        if (w.disks.count > 0 && !disk_wait_ends_soon(&w))
-            disk_wait_skip(m->r, true);
+    _cleanup_(disk_wait_fini) struct disk_wait w = {};
+    if (m->waits_to_start)
+        find_awaited_disks(f, m, &w);
+    /* The client may have meant another loss, such as that by a holder of this disk. */
+    if (w.disks.count > 0 && !disk_wait_ends_soon(&w))
+        disk_wait_skip(m->r, true);
+}
+
+void order_apply_override(struct failover *f, const struct model_command *in,
+                          const struct pointer_list *waiters)
+{
+    const struct model_command *part;
+    for (size_t i = 0; i < waiters->count; i++) {
+        struct managed_resource *m = managed_of(f, waiters->items[i]);
+        m->restarts_beneath_disks = m->restarts_with_provider;
+    }
+    COMMAND_PARTS_FOREACH (part, in) {
+        _cleanup_(starts_fini) struct starts starts = {};
+        failover_fail_on_error(f, command_list_starts(f->model, part, &starts));
+        for (size_t i = 0; i < starts.resources.count; i++)
+            pass_disks_if_waiting(f, managed_of(f, starts.resources.items[i]));
+        if (command_may_restart(in))
+            pass_disks_if_waiting(f, managed_of(f, model_resource(f->model, part->object_id)));
     }
 }
 

@@ -14,6 +14,11 @@ struct preview {
     const struct failover *f;
     struct pointer_list starts, stops, restarts;
     struct pointer_list stranded; /* the restarts that would end in a wait for a disk */
+    /* `waiters` are the running ones of them that have a path on the disk. `awaited` has the disk
+     * of each. */
+    struct pointer_list waiters, awaited;
+    struct pointer_list reconfigured;
+    json_t *directories;
     const struct resource *named; /* the resource that is to stop; NULL if a whole group is */
     bool is_restart_unasked;
     int error;
@@ -25,6 +30,10 @@ static void preview_fini(struct preview *p)
     list_fini(&p->stops);
     list_fini(&p->restarts);
     list_fini(&p->stranded);
+    list_fini(&p->waiters);
+    list_fini(&p->awaited);
+    list_fini(&p->reconfigured);
+    json_decref(p->directories);
 }
 
 static void preview_check(struct preview *p, int r)
@@ -260,24 +269,74 @@ static uint32_t preview_command(struct preview *p, const struct model_command *i
 }
 
 /* A resource does not come back from its restart while the disk of one of its paths stays down. */
-static void preview_disk_waits(struct preview *p)
+static void preview_disk_wait(struct preview *p, const struct resource *r,
+                              const struct property_table *properties)
 {
-    json_auto_t *directories = NULL;
-    for (size_t i = 0; i < p->restarts.count && !p->error; i++) {
-        _cleanup_(disk_wait_fini) struct disk_wait w = {};
-        const struct resource *r = p->restarts.items[i];
-        if (!resource_may_await_disk(r))
+    _cleanup_(disk_wait_fini) struct disk_wait w = {};
+    preview_check(p, disk_wait_find_with(p->f->model, p->directories, r, properties, &w));
+    bool is_stranded = w.disks.count > 0;
+    for (size_t k = 0; k < w.disks.count; k++)
+        is_stranded = is_stranded && !will_run(p, w.disks.items[k]);
+    if (!is_stranded)
+        return;
+    preview_check(p, list_append_once(&p->stranded, (void *)r));
+    if (will_run(p, r) && managed_is_running(managed_of(p->f, r))) {
+        preview_check(p, list_append(&p->waiters, (void *)r));
+        preview_check(p, list_append(&p->awaited, w.disks.items[0]));
+    }
+}
+
+static void preview_waits_with_new_paths(struct preview *p, const struct model_command *in)
+{
+    const struct model_command *part;
+    COMMAND_PARTS_FOREACH (part, in) {
+        _cleanup_(property_table_fini) struct property_table after = {};
+        const struct resource *r = model_resource(p->f->model, part->object_id);
+        preview_check(p, list_append_once(&p->reconfigured, (void *)r));
+        if (!list_contains(&p->restarts, r))
             continue;
-        if (!directories)
-            directories = model_list_mount_directories(p->f->model);
-        preview_check(p, directories ? disk_wait_find(p->f->model, directories, r, &w) : -ENOMEM);
-        bool is_stranded = w.disks.count > 0;
-        for (size_t k = 0; k < w.disks.count; k++)
-            is_stranded = is_stranded && !will_run(p, w.disks.items[k]);
-        if (is_stranded)
-            preview_check(p, list_append_once(&p->stranded, (void *)r));
+        preview_check(p, reconfiguration_merge_properties(r, part, &after));
+        preview_disk_wait(p, r, &after);
+    }
+}
+
+/* `in` is the request's first command. A reconfiguration is always the only one. */
+static void preview_disk_waits(struct preview *p, const struct model_command *in)
+{
+    if (p->restarts.count == 0)
+        return;
+    p->directories = model_list_mount_directories(p->f->model);
+    preview_check(p, p->directories ? 0 : -ENOMEM);
+    if (json_object_size(p->directories) == 0)
+        return;
+    if (in->kind == COMMAND_RECONFIGURE)
+        preview_waits_with_new_paths(p, in);
+    for (size_t i = 0; i < p->restarts.count && !p->error; i++) {
+        const struct resource *r = p->restarts.items[i];
+        if (!list_contains(&p->reconfigured, r))
+            preview_disk_wait(p, r, &r->o.private_);
     }
     preview_check(p, failover_add_stopping(p->f, &p->stranded));
+}
+
+int failover_list_disk_waiters(const struct failover *f, const struct model_command *in,
+                               struct pointer_list *ret)
+{
+    _cleanup_(preview_fini) struct preview p = {.f = f};
+    if (preview_command(&p, in) == ERR_SUCCESS)
+        preview_disk_waits(&p, in);
+    *ret = p.waiters;
+    p.waiters = (struct pointer_list){};
+    return p.error;
+}
+
+/* Returns NULL for a disk that the request changes too, because it may get another directory. */
+static const char *name_awaited_disk(const struct preview *p, const struct resource *r)
+{
+    for (size_t i = 0; i < p->waiters.count && !p->error; i++)
+        if (p->waiters.items[i] == r && !list_contains(&p->reconfigured, p->awaited.items[i]))
+            return ((const struct object *)p->awaited.items[i])->name;
+    return NULL;
 }
 
 static void add_previewed_effect(struct preview *p, const struct pointer_list *list,
@@ -296,6 +355,7 @@ static void add_previewed_effect(struct preview *p, const struct pointer_list *l
                              .group = r->group->o.name,
                              .from = starts ? NULL : node,
                              .to = stops ? NULL : node,
+                             .awaited_disk = is_stranded ? name_awaited_disk(p, r) : NULL,
                              .is_unasked = is_stranded || is_unasked};
     preview_check(p, effects_add(out, e));
 }
@@ -311,7 +371,8 @@ uint32_t failover_preview(const struct failover *f, const struct model_command *
             return code;
         }
     }
-    preview_disk_waits(&p);
+    if (count > 0 && !(command_may_restart(in) && (in->number & ONLINE_BENEATH_DISKS)))
+        preview_disk_waits(&p, in);
     for (size_t i = p.stops.count; i > 0; i--)
         add_previewed_effect(&p, &p.stops, p.stops.items[i - 1], out);
     for (size_t i = 0; i < p.restarts.count; i++)

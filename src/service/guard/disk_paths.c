@@ -297,13 +297,45 @@ static uint32_t warn_of_disk_wait(struct verdict *v, const struct path_notes *n,
         user->o.name, disk->name, w.property, shell_escaped(name_for_remedy(&user->o)));
 }
 
+static bool has_missing_mount(const struct model *m)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        if (resource_is_mount(r) && r->o.state != RESOURCE_ONLINE)
+            return true;
+    }
+    return false;
+}
+
+/* Without a prediction the request passes, and the engine decides. */
+static uint32_t refuse_stranding_restart(const struct guard_case *c, struct verdict *v)
+{
+    if (!c->is_on_single_machine || !has_missing_mount(c->model))
+        return ERR_SUCCESS;
+    if (!c->whole.effects)
+        return c->whole.error ? ERR_SUCCESS : GUARD_NEEDS_WHOLE;
+    EFFECT_FOREACH (e, c->whole.effects)
+        if (e->awaited_disk)
+            return verdict_refuse(
+                v, ERR_DEPENDENCY_NOT_FOUND,
+                "'%s' would stop, and not start again until the disk '%s' is "
+                "online, which holds one of its paths; if it needs no disk there, "
+                "run 'clusport resource set %s " IGNORE_DISK_PATHS "=true' first, "
+                "or repeat the request with --accept-data-loss",
+                e->resource, e->awaited_disk, shell_escaped_name(e->resource));
+    return ERR_SUCCESS;
+}
+
 uint32_t disk_paths_judge(const struct guard_case *c, struct verdict *v)
 {
     json_auto_t *directories = NULL;
     const struct model *m = c->model;
     const struct pointer_list *starts = &c->possible->starts;
-    if (!c->possible->brings_online || c->ignores_status || c->accepts_loss)
+    if (c->ignores_status || c->accepts_loss)
         return ERR_SUCCESS;
+    if (!c->possible->brings_online)
+        return c->possible->restarts ? refuse_stranding_restart(c, v) : ERR_SUCCESS;
     uint32_t code = ERR_SUCCESS;
     for (size_t i = 0; i < starts->count && !code; i++) {
         const struct resource *user = starts->items[i];

@@ -199,9 +199,6 @@ static uint32_t attach_verdict(struct judgement *j, const struct guard_case *c, 
     const struct prediction *p = c->whole.effects ? j->whole : j->of_replicas;
     if (p && p->preview.token)
         first->revision = p->preview.token;
-    if (c->is_on_single_machine && c->possible->brings_online &&
-        (c->accepts_loss || c->ignores_status))
-        first->number |= ONLINE_BENEATH_DISKS;
     return ERR_SUCCESS;
 }
 
@@ -416,6 +413,11 @@ static struct judgement *judgement_create(struct request *r, const struct model_
     for (size_t i = 0; i < count; i++)
         if (!request_copy_command(r, &commands[i], &j->commands[i]))
             return NULL;
+    /* The prediction needs this flag too. */
+    if (count > 0 && !r->service->options->use_pacemaker &&
+        (command_is_online(commands) || command_may_restart(commands)) &&
+        (is_loss_accepted(j) || r->ignores_resource_status))
+        j->commands->number |= ONLINE_BENEATH_DISKS;
     return j;
 }
 
@@ -436,7 +438,7 @@ void request_judge(struct request *r, const struct model_command *commands, size
     j->answer = answer;
     r->judgement = j;
     if (!(flags & (ASKED_DRY_RUN | ASKED_SAFE)) &&
-        prediction_holds_for(r->client->prediction, commands, count))
+        prediction_holds_for(r->client->prediction, j->commands, count))
         j->whole = TAKE_PTR(r->client->prediction);
     advance_judgement(j);
 }

@@ -10,10 +10,11 @@ import shlex
 import shutil
 
 from commands import DUMMY, CliTest, run, run_shell
-from harness import SOURCE, main
+from harness import SOURCE, main, until
 from scripted_adapter import PacemakerTest, group, resource
 
 BENEATH = "does not depend on it, and could write beneath it"
+STRANDED = "'page' would stop, and not start again until the disk 'data' is online"
 
 
 class SingleMachine(CliTest):
@@ -110,7 +111,39 @@ class SingleMachine(CliTest):
     def test_override_ends_one_wait(self):
         self.begin_wait()
         self.do("group online web --wait --accept-data-loss")
-        self.assertIn("it starts after the disk 'data'", self.refused(3, "resource", "restart", "page"))
+        self.do("resource fail page")
+        until(lambda: "it starts after the disk 'data'" in run("status").stdout)
+        self.do("resource restart page --accept-data-loss")
+
+    def test_restart_beneath_the_disk(self):
+        self.begin_wait()
+        self.do("group online web --wait --accept-data-loss", f"resource create base --group web {DUMMY}",
+                "resource online base --wait", "resource depend page base")
+        before = self.json("status")["revision"]
+        for name in "page", "base":
+            for options in [], ["--dry-run"]:
+                self.assertIn(STRANDED, self.refused(1, "resource", "restart", name, *options))
+        self.assertEqual(self.json("status")["revision"], before)
+        self.assertRegex(self.do("resource restart page --dry-run --accept-data-loss"), "restart +page")
+        for name in "page", "base":
+            self.do(f"resource restart {name} --accept-data-loss")
+            self.await_state("online", "page")
+        self.assertIn(STRANDED, self.refused(1, "resource", "restart", "page"))
+
+    def test_reconfiguration_is_judged_by_its_new_paths(self):
+        def apply(path, *options):
+            return run("apply", "--min-uptime", "0", *options, "-", input=(
+                f"clusport group create web\nclusport group set web SingleNode=1\n"
+                f"clusport resource create page --group web {DUMMY} fake={path}\n"
+                "clusport group online web\n# end\n"))
+        self.do(f"resource create page --group web {DUMMY} fake=/srv/www", "group online web --wait")
+        for path in "/srv/db/a", "/srv/db/b":
+            self.assertIn(STRANDED, apply(path).stderr)
+            self.assertEqual(self.show("page")["state"], "Online")
+            result = apply(path, "--accept-data-loss")
+            self.assertEqual((result.returncode, self.show("page")["state"]), (0, "Online"), result.stderr)
+        result = apply("/srv/www")
+        self.assertEqual((result.returncode, self.show("page")["state"]), (0, "Online"), result.stderr)
 
     def test_remedy_of_a_waiting_resource(self):
         self.begin_wait()
@@ -140,8 +173,7 @@ class SingleMachine(CliTest):
     def test_starts_that_pass(self):
         self.do(f"resource create app --group db {DUMMY} fake=/srv/db",
                 "resource online app --wait --accept-data-loss")
-        self.assertIn("will also stop 'app'", self.refused(3, "resource", "restart", "app"))
-        self.do("group online db --wait",  # the disks start, one on the other, and end that wait
+        self.do("group online db --wait",  # the disks start, one on the other
                 "resource offline app --wait", "resource online app --wait",
                 "group offline db --wait")
         self.do("resource depend data app", "group online db --wait", "group offline db --wait",
