@@ -26,6 +26,7 @@ struct judgement {
     char *first_warning;     /* r->warning before any verdict */
     unsigned verdicts;
     size_t submitted;
+    struct stray_stop *strays; /* they stop after the submitted command; may be NULL */
     /* forget_facts() resets these. */
     struct prediction *whole, *of_replicas; /* NULL until the engine is asked */
     const struct prediction *awaited;       /* the judgement goes on at its answer */
@@ -172,7 +173,10 @@ static void pass_dry_run(struct judgement *j)
 static void submit_next_command(struct judgement *j)
 {
     struct model_command *command = &j->commands[j->submitted++];
-    stray_units_stop(j->request, command, request_submit);
+    if (stray_units_prepare_stop(j->request, command, &j->strays) < 0)
+        request_reply(j->request, ERR_NOT_ENOUGH_MEMORY);
+    else
+        request_submit(j->request, command);
 }
 
 /* Adds to the commands what the leader must know of the verdict. Returns a Win32 code. */
@@ -474,12 +478,21 @@ static void judge_request_again(struct judgement *j)
                       "--accept-data-loss");
 }
 
+static void on_stray_stop_ended(struct request *r)
+{
+    r->flight.wait.done(&r->flight.wait, ERR_SUCCESS);
+}
+
 bool request_judge_continue(struct request *r)
 {
     struct judgement *j = r->judgement;
     const uint32_t result = r->flight.result;
     if (j && result == ERR_RETRY && j->submitted == 1 && j->commands->new_id) {
         judge_request_again(j);
+        return true;
+    }
+    if (j && j->strays && (!result || result == ERR_IO_PENDING)) {
+        stray_units_stop(TAKE_PTR(j->strays), on_stray_stop_ended);
         return true;
     }
     if (!j || j->submitted == j->count || (result && result != ERR_RESOURCE_PROPERTIES_STORED))

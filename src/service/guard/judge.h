@@ -18,7 +18,8 @@
 void request_judge(struct request *r, const struct model_command *commands, size_t count,
                    uint32_t flags, struct rpc_bytes *answer);
 /* Takes the leader's answer to a command, which is in r->flight. Returns true if the request goes
- * on: with its next command, or with a new verdict because the configuration has changed. */
+ * on: with its next command, with a new verdict because the configuration has changed, or with the
+ * stop of stray units, after which r->flight.wait.done is called again. */
 bool request_judge_continue(struct request *r);
 
 /* Effects that belong to no command, such as those of a whole configuration. All of it must stay

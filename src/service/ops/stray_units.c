@@ -18,9 +18,20 @@
 /* The strays are a JSON object {NODE: {RESOURCE: stray}}, by the node's name and the resource's id.
  * A stray has the "sequence" of the resource's state, the "time" when it was first found, and the
  * names of the running "units" and "triggers". It has "needed_by" if systemd would stop that other
- * unit along with them. */
+ * unit along with them, and "stays" if its node could not stop it. */
 
-#define STOP_TIMEOUT_USEC 30000000 /* the library gives up after a minute */
+#define STOP_TIMEOUT_USEC 2000000 /* systemd continues a stop after the reply */
+
+/* It is in the call's arena. */
+struct stray_stop {
+    struct request *request;
+    void (*done)(struct request *r);
+    size_t count;
+    struct {
+        const char *id;
+        int64_t sequence;
+    } resources[];
+};
 
 /* ---- finding them ---- */
 
@@ -159,24 +170,26 @@ static void ask_with_units(struct survey *s, const char *node, uint32_t question
         survey_ask(s, node, question, (const char *)text.data, answered);
 }
 
-/* A wanted resource may be about to start, so its request must not wait. */
-static bool is_stopped_again(const struct resource *r, const struct model_command *in)
+/* Returns whether the resource was Offline before the request, and has stayed so. */
+static bool is_listed_for_stop(const struct stray_stop *stop, const struct resource *r)
 {
-    const struct object *o = in->kind == COMMAND_OFFLINE_GROUP ? &r->group->o : &r->o;
-    return r->o.state == RESOURCE_OFFLINE && !r->want_online && may_stray_on(r, NULL) &&
-           text_equal(o->id, in->object_id);
+    for (size_t i = 0; i < stop->count; i++)
+        if (strcmp(stop->resources[i].id, r->o.id) == 0)
+            return stop->resources[i].sequence == r->o.state_sequence && !r->want_online &&
+                   may_stray_on(r, NULL);
+    return false;
 }
 
-/* With a command, only the resources that it stops again count. */
+/* With a stop, only its resources count. */
 static void ask_node_for_strays(struct survey *s, const struct node *n,
-                                const struct model_command *in)
+                                const struct stray_stop *stop)
 {
     json_auto_t *index = survey_index_units(s, n), *names = json_array();
     const char *unit;
     const json_t *id;
     json_object_foreach (index, unit, id) {
         const struct resource *r = model_resource(survey_model(s), json_string_value(id));
-        if (in ? !is_stopped_again(r, in) : !may_stray_on(r, n))
+        if (stop ? !is_listed_for_stop(stop, r) : !may_stray_on(r, n))
             continue;
         survey_note_result(s, json_array_append_new(names, json_string(unit)));
         survey_note_result(
@@ -186,7 +199,7 @@ static void ask_node_for_strays(struct survey *s, const struct node *n,
         ask_with_units(s, n->o.name, READ_UNIT_STATES, names, on_unit_states_read);
 }
 
-static void ask_nodes_for_strays(struct survey *s, const struct model_command *in)
+static void ask_nodes_for_strays(struct survey *s, const struct stray_stop *stop)
 {
     const struct map *nodes = model_objects(survey_model(s), OBJECT_NODE);
     s->strays = json_object();
@@ -194,7 +207,7 @@ static void ask_nodes_for_strays(struct survey *s, const struct model_command *i
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
         const struct node *n = e->value;
         if (survey_can_ask(n) && n->o.state != NODE_DOWN)
-            ask_node_for_strays(s, n, in);
+            ask_node_for_strays(s, n, stop);
     }
 }
 
@@ -280,21 +293,6 @@ int stray_units_append_conditions(json_t *list, const struct service *s)
 
 /* ---- stopping them ---- */
 
-/* It is in the call's arena. */
-struct stray_stop {
-    struct request *request;
-    struct model_command command;
-    stray_units_stopped *stopped;
-};
-
-static void end_stray_stop(struct stray_stop *stop, uint32_t code)
-{
-    if (code)
-        request_reply(stop->request, code);
-    else
-        stop->stopped(stop->request, &stop->command);
-}
-
 /* The survey keeps a node's strays until they have stopped. */
 static void on_units_stopped(struct survey *s, const struct survey_answer *a)
 {
@@ -302,10 +300,12 @@ static void on_units_stopped(struct survey *s, const struct survey_answer *a)
     json_t *of_node = json_object_get(s->strays, a->node);
     bool is_unchanged = !survey_error(s);
     const char *id;
-    const json_t *stray;
+    json_t *stray;
     json_object_foreach (of_node, id, stray) {
         if (a->code == ERR_SUCCESS)
             json_object_del(known, id);
+        else if (a->code != ERR_IO_PENDING)
+            survey_note_result(s, json_object_set_new(stray, "stays", json_true()));
         is_unchanged = is_unchanged && find_unchanged_resource(survey_model(s), id,
                                                                json_object_get(stray, "sequence"));
     }
@@ -315,22 +315,25 @@ static void on_units_stopped(struct survey *s, const struct survey_answer *a)
         json_object_clear(of_node);
 }
 
+/* The command is done, so a lack of memory only costs a warning. */
 static void on_strays_stopped(struct survey *s)
 {
     struct stray_stop *stop = s->context;
-    uint32_t code = survey_error(s);
-    const char *node;
+    const char *node, *id;
     json_t *of_node;
+    const json_t *stray;
     json_object_foreach (s->strays, node, of_node) {
-        const json_t *stray = json_object_iter_value(json_object_iter(of_node));
-        if (code || !stray)
-            continue;
-        _cleanup_free_ char *text =
-            text_format("%s has not stopped on %s; 'systemctl status' there says why",
-                        name_first_unit(stray), node);
-        code = text ? request_add_warning(stop->request, text) : ERR_NOT_ENOUGH_MEMORY;
+        json_object_foreach (of_node, id, stray) {
+            _cleanup_free_ char *text =
+                json_object_get(stray, "stays")
+                    ? text_format("%s has not stopped on %s; 'systemctl status' there says why",
+                                  name_first_unit(stray), node)
+                    : text_format("%s" NOTE_STILL_STOPPING "%s", name_first_unit(stray), node);
+            if (text)
+                request_add_warning(stop->request, text);
+        }
     }
-    end_stray_stop(stop, code);
+    stop->done(stop->request);
 }
 
 static void warn_of_needed_stray(const struct stray_stop *stop, const json_t *stray)
@@ -378,7 +381,7 @@ static void on_strays_found(struct survey *found)
     const char *node;
     json_t *of_node;
     if (!s) {
-        end_stray_stop(stop, survey_error(found) ? survey_error(found) : ERR_NOT_ENOUGH_MEMORY);
+        stop->done(stop->request);
         return;
     }
     s->request = NULL; /* the repeated questions would use up the client's quota */
@@ -388,43 +391,54 @@ static void on_strays_found(struct survey *found)
     survey_unref(s);
 }
 
-static bool is_any_stopped_again(const struct model *m, const struct model_command *in)
+/* A wanted resource may be about to start. */
+static bool is_stopped_again(const struct resource *r)
 {
-    const struct resource *r =
-        in->kind == COMMAND_OFFLINE_RESOURCE ? model_resource(m, in->object_id) : NULL;
+    return r->o.state == RESOURCE_OFFLINE && !r->want_online && may_stray_on(r, NULL);
+}
+
+int stray_units_prepare_stop(struct request *r, const struct model_command *in,
+                             struct stray_stop **ret)
+{
+    const struct model *m = request_model(r);
+    void *named =
+        in->kind == COMMAND_OFFLINE_RESOURCE ? (void *)model_resource(m, in->object_id) : NULL;
     const struct group *g =
         in->kind == COMMAND_OFFLINE_GROUP ? model_group(m, in->object_id) : NULL;
-    for (size_t i = 0; g && i < g->resources.count; i++)
-        if (is_stopped_again(g->resources.items[i], in))
-            return true;
-    return r && is_stopped_again(r, in);
-}
-
-static bool may_stop_strays(const struct request *r, const struct model_command *in)
-{
-    return is_any_stopped_again(request_model(r), in) && !r->service->options->is_replayed &&
-           pipeline_knows_states(r->service->pipeline);
-}
-
-void stray_units_stop(struct request *r, struct model_command *command,
-                      stray_units_stopped *stopped)
-{
-    if (!may_stop_strays(r, command)) {
-        stopped(r, command);
-        return;
+    const struct pointer_list *all =
+        g ? &g->resources : &(struct pointer_list){.items = &named, .count = named != NULL};
+    struct stray_stop *stop = *ret = NULL;
+    if (r->service->options->is_replayed || !pipeline_knows_states(r->service->pipeline))
+        return 0;
+    for (size_t i = 0; i < all->count; i++) {
+        const struct resource *each = all->items[i];
+        if (!is_stopped_again(each))
+            continue;
+        if (!stop) {
+            stop = request_alloc(r, sizeof(*stop) + all->count * sizeof(*stop->resources));
+            if (!stop)
+                return -ENOMEM;
+            *stop = (struct stray_stop){.request = r};
+        }
+        stop->resources[stop->count].id = request_text(r, each->o.id);
+        stop->resources[stop->count].sequence = each->o.state_sequence;
+        if (!stop->resources[stop->count++].id)
+            return -ENOMEM;
     }
-    struct stray_stop *stop = request_alloc(r, sizeof(*stop));
-    struct survey *s = stop && request_copy_command(r, command, &stop->command)
-                           ? survey_begin(r, SURVEY_TIMEOUT_USEC, on_strays_found, stop)
-                           : NULL;
+    *ret = stop;
+    return 0;
+}
+
+void stray_units_stop(struct stray_stop *stop, void (*done)(struct request *r))
+{
+    struct survey *s = survey_begin(stop->request, SURVEY_TIMEOUT_USEC, on_strays_found, stop);
     if (!s) {
-        request_reply(r, ERR_NOT_ENOUGH_MEMORY);
+        done(stop->request);
         return;
     }
-    stop->request = r;
-    stop->stopped = stopped;
+    stop->done = done;
     s->request = NULL; /* no quota may keep a client from stopping something */
-    ask_nodes_for_strays(s, &stop->command);
+    ask_nodes_for_strays(s, stop);
     survey_unref(s);
 }
 
@@ -437,6 +451,16 @@ struct stray_forecast {
     void *context;
 };
 
+/* A client awaits a slow stop with dry runs, and its next status must not show the unit. */
+static void forget_ended_strays(const struct survey *s, const char *node, const json_t *running)
+{
+    const char *id;
+    const json_t *sequence;
+    json_object_foreach (s->sequences, id, sequence)
+        if (!json_object_get(running, id))
+            json_object_del(json_object_get(s->service->survey_cache.strays, node), id);
+}
+
 static void on_strays_foreseen_by_nodes(struct survey *s)
 {
     const struct stray_forecast *f = s->context;
@@ -444,6 +468,7 @@ static void on_strays_foreseen_by_nodes(struct survey *s)
     json_t *of_node;
     const json_t *stray;
     json_object_foreach (survey_error(s) ? NULL : s->strays, node, of_node) {
+        forget_ended_strays(s, node, of_node);
         json_object_foreach (of_node, id, stray) {
             const struct resource *r =
                 find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
@@ -463,8 +488,10 @@ void stray_units_foresee(struct request *r, const struct model_command *command,
                          struct effects *all, void (*done)(void *context, uint32_t code),
                          void *context)
 {
-    if (!may_stop_strays(r, command)) {
-        done(context, ERR_SUCCESS);
+    struct stray_stop *stop;
+    const int e = stray_units_prepare_stop(r, command, &stop);
+    if (e < 0 || !stop) {
+        done(context, e < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS);
         return;
     }
     struct stray_forecast *f = request_alloc(r, sizeof(*f));
@@ -476,6 +503,6 @@ void stray_units_foresee(struct request *r, const struct model_command *command,
     }
     *f = (struct stray_forecast){.effects = all, .done = done, .context = context};
     s->request = NULL; /* as for the request */
-    ask_nodes_for_strays(s, command);
+    ask_nodes_for_strays(s, stop);
     survey_unref(s);
 }

@@ -18,13 +18,16 @@ void survey_report_strays(struct survey *s);
  * a negative number if out of memory. */
 int stray_units_append_conditions(json_t *list, const struct service *s);
 
-typedef void stray_units_stopped(struct request *r, struct model_command *command);
+struct stray_stop;
 
-/* If the command takes offline what is Offline already, stops its stray units, and the sockets,
- * timers and paths that would start them again. A unit that keeps running becomes a warning. Either
- * answers the request or calls stopped(), now or later. */
-void stray_units_stop(struct request *r, struct model_command *command,
-                      stray_units_stopped *stopped);
+/* Notes, before a command is submitted, the resources that it takes offline although they are
+ * Offline already. *ret is in the call's arena, or NULL if there are none. Returns 0 or -ENOMEM. */
+int stray_units_prepare_stop(struct request *r, const struct model_command *in,
+                             struct stray_stop **ret);
+/* Stops their stray units after that command, and the sockets, timers and paths that would start
+ * them again. A unit that keeps running, or is slow to stop, becomes a warning. Calls done() once,
+ * now or within a few seconds. */
+void stray_units_stop(struct stray_stop *stop, void (*done)(struct request *r));
 /* Adds those stops to the list of a dry run. Calls done() once, now or later, with a Win32 code. */
 void stray_units_foresee(struct request *r, const struct model_command *command,
                          struct effects *all, void (*done)(void *context, uint32_t code),
