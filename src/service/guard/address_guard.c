@@ -225,6 +225,12 @@ static bool concerns_an_address(const struct possible_effects *p)
     return false;
 }
 
+/* Otherwise the resource is only set to run with the address of its properties. */
+static bool has_its_address(const struct resource *r)
+{
+    return r->o.state == RESOURCE_ONLINE && !resource_needs_restart(r);
+}
+
 static uint32_t refuse_second_address(struct verdict *v, const struct address_claim *a,
                                       const struct address_claim *b)
 {
@@ -236,11 +242,13 @@ static uint32_t refuse_second_address(struct verdict *v, const struct address_cl
                               "another address, or repeat the request with --accept-data-loss",
                               a->resource->o.name, b->resource->o.name, a->after.address);
     return verdict_refuse(v, ERR_CLUSTER_IPADDR_IN_USE,
-                          "'%s' cannot have the address %s, because '%s' of group '%s' has it; "
-                          "first run 'clusport resource offline %s', or repeat the request with "
-                          "--accept-data-loss",
+                          "'%s' cannot have the address %s, because '%s' of group '%s' %s; "
+                          "first run 'clusport resource offline %s --wait', or repeat the request "
+                          "with --accept-data-loss",
                           second->resource->o.name, a->after.address, holder->resource->o.name,
                           holder->resource->group->o.name,
+                          has_its_address(holder->resource) ? "has it"
+                                                            : "is still set to run with it",
                           shell_escaped_name(holder->resource->o.name));
 }
 
@@ -267,10 +275,12 @@ uint32_t address_guard_judge(const struct guard_case *c, struct verdict *v)
 static int append_address_condition(json_t *conditions, const struct address_claim *a,
                                     const struct address_claim *b)
 {
-    _cleanup_free_ char *text =
-        text_format("'%s' of group '%s' and '%s' of group '%s' both have the address %s",
-                    a->resource->o.name, a->resource->group->o.name, b->resource->o.name,
-                    b->resource->group->o.name, a->now.address);
+    _cleanup_free_ char *text = text_format(
+        "'%s' of group '%s' and '%s' of group '%s' %s the address %s", a->resource->o.name,
+        a->resource->group->o.name, b->resource->o.name, b->resource->group->o.name,
+        has_its_address(a->resource) && has_its_address(b->resource) ? "both have"
+                                                                     : "are both set to run with",
+        a->now.address);
     const struct service_condition c = {
         .kind = "address-twice",
         .subject = a->now.address,

@@ -4,6 +4,7 @@
 
 import json
 import os
+import re
 import shlex
 
 from commands import CliTest, run
@@ -61,6 +62,16 @@ class Addresses(CliTest):
         self.expect_refusal("resource online second0")
         self.do("resource offline four --wait", "resource online second0 --wait")
         self.assertEqual(self.problems(), [])
+
+    def test_a_resource_that_is_down_does_not_have_its_address(self):
+        self.start("first", "Address=192.0.2.1")
+        self.do("resource set first RestartAction=0", "resource fail first")
+        self.create("second", "Address=192.0.2.1")
+        said = self.expect_refusal("group online seconds")
+        self.assertIn("'first' of group 'firsts' is still set to run with it", said)
+        self.do("group online seconds --wait --accept-data-loss")
+        self.assertIn("are both set to run with the address 192.0.2.1", "".join(self.problems()))
+        self.do("group offline seconds --wait", re.search("run 'clusport (.*)', or", said)[1], "group online seconds --wait")
 
     def test_what_is_exempt(self):
         self.start("first", "Address=192.0.2.1 Device=eth0")
