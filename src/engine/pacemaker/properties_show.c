@@ -59,15 +59,36 @@ static void keep_memory_error(struct wanted_properties *w, int r)
         w->error = r;
 }
 
+/* Returns whether a value was stored before the type declared a property for the parameter. The
+ * agent gets only the parameter, so that counts. `known` is the property's schema, or NULL. */
+static bool is_outdated_copy(const json_t *definition, const struct property *known,
+                             const json_t *reported, const char *name, const char *text)
+{
+    const json_t *parameters = json_object_get(reported, "parameters");
+    if (known) {
+        const char *parameter =
+            json_text_or_null(definition_find_property(definition, "name", name), "parameter");
+        /* A list needs its copy, because the parameter may not give the same items back. */
+        return parameter &&
+               (known->format != PROPERTY_MULTI_SZ || !json_object_get(parameters, parameter));
+    }
+    /* A value under a parameter's name is a property of its own, unless it only repeats that. */
+    const char *given = json_text_or_null(parameters, name), *colon = strchr(text, ':');
+    return given && colon && strcmp(colon + 1, given) == 0 &&
+           definition_find_property(definition, "parameter", name);
+}
+
 /* Adds the private properties that are not parameters of the agent. */
-static void want_private(struct wanted_properties *w, const struct property_table *schema,
-                         const json_t *reported)
+static void want_private(struct wanted_properties *w, const json_t *definition,
+                         const struct property_table *schema, const json_t *reported)
 {
     const char *name;
     json_t *value;
     json_object_foreach (json_object_get(reported, "private"), name, value) {
         const struct property *known = property_find(schema, name);
         const char *text = text_in_value(value);
+        if (is_outdated_copy(definition, known, reported, name, text))
+            continue;
         keep_memory_error(w, known
                                  ? property_text_decode(&w->values, name, known->format, text, '\n')
                                  : property_text_decode_tagged(&w->values, name, text));
@@ -101,12 +122,10 @@ static void want_undeclared_parameter(struct wanted_properties *w, const json_t 
 }
 
 static void want_parameters(struct wanted_properties *w, const struct resource_type *t,
-                            const json_t *reported)
+                            const json_t *definition, const json_t *reported)
 {
-    json_auto_t *definition = NULL;
     const char *name;
     json_t *value;
-    keep_memory_error(w, json_text_parse(t->definition, strlen(t->definition), NULL, &definition));
     json_object_foreach (json_object_get(reported, "parameters"), name, value) {
         const json_t *d = definition_find_property(definition, "parameter", name);
         const char *property = d ? json_text_or_null(d, "name") : name;
@@ -249,11 +268,14 @@ void properties_show(struct model *m, const struct object *o, const json_t *repo
     static const struct property_table no_schema = {0};
     const struct resource_type *t =
         o->type == OBJECT_RESOURCE ? ((const struct resource *)o)->resource_type : NULL;
+    json_auto_t *definition = NULL;
     if (t) {
-        want_parameters(&private_, t, reported);
+        keep_memory_error(&private_,
+                          json_text_parse(t->definition, strlen(t->definition), NULL, &definition));
+        want_parameters(&private_, t, definition, reported);
         want_clients_of_share(&private_, t, reported);
     }
-    want_private(&private_, t ? &t->schema : &no_schema, reported);
+    want_private(&private_, definition, t ? &t->schema : &no_schema, reported);
     want_settings(&private_, reported);
     want_defaults(&private_, &o->private_, NULL, is_ours ? SETTING : "");
     const struct resource *r = t ? (const struct resource *)o : NULL;

@@ -316,6 +316,30 @@ static void what_is_ours_stays(void **state)
     assert_string_equal(property_find(&n->o.common, "Description")->data, "left");
 }
 
+/* The values in "private" were stored before the type declared their properties. */
+static void stored_copies_do_not_hide_parameters(void **state)
+{
+    static const char type[] = "{\"name\":\"T\",\"agent\":\"ocf:a:b\",\"properties\":["
+                               "{\"name\":\"Check\",\"format\":\"sz\",\"parameter\":\"ck\"},"
+                               "{\"name\":\"Link\",\"format\":\"sz\",\"parameter\":\"nic\"},"
+                               "{\"name\":\"List\",\"format\":\"multi-sz\",\"parameter\":\"l\"}]}";
+    struct fixture *f = *state;
+    STEP(f, 0, DEFINE_TYPE, DATA(type));
+    show(f, "{" NODES "," GROUP("Offline", "1") "}");
+    show(f, "{'resources':[{'id':'d','name':'d','group':'g','agent':'ocf:a:b','type':'T',"
+            "'state':'Offline','parameters':{'nic':'lo'},'private':{'Check':'3:false',"
+            "'Link':'3:eth0','List':'3:a','nic':'3:lo','ck':'3:label'}}]}");
+    const struct property_table *shown = &model_resource(f->m, "d")->o.private_;
+    assert_null(property_find(shown, "Check"));
+    assert_null(property_find(shown, "List"));
+    assert_null(property_find(shown, "nic"));
+    assert_string_equal(property_find(shown, "Link")->data, "lo");
+    assert_string_equal(property_find(shown, "ck")->data, "label");
+    assert_int_equal(set_private(f, "Check", "false", 0,
+                                 "{'command':'set','object':'d','parameters':{'ck':'false'}}"),
+                     0);
+}
+
 /* A property of the type is the agent's parameter, and back. */
 static void properties_are_translated_both_ways(void **state)
 {
@@ -730,6 +754,7 @@ int main(void)
         MIRROR_TEST(odd_reports_do_no_harm),
         MIRROR_TEST(owners_and_choices),
         MIRROR_TEST(what_is_ours_stays),
+        MIRROR_TEST(stored_copies_do_not_hide_parameters),
         MIRROR_TEST(properties_are_translated_both_ways),
         MIRROR_TEST(the_wanted_state_follows_the_reports),
         MIRROR_TEST(the_cluster_and_its_networks_are_shown),
