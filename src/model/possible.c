@@ -6,6 +6,7 @@
 
 #include "model/colocation.h"
 #include "model/disk.h"
+#include "model/property_effects.h"
 #include "model/reconfiguration.h"
 
 static bool is_drain_command(const struct model_command *in)
@@ -43,6 +44,15 @@ enum command_reach command_find_reach(const struct model_command *in)
 static bool sets_parameters(const struct model_command *in)
 {
     return in->kind == COMMAND_SET_PRIVATE_PROPERTIES && in->object_type == OBJECT_RESOURCE;
+}
+
+/* Also looks at the properties that the command sets. A resource's labels still count, because the
+ * guards themselves read some, such as IgnoreDiskPaths. */
+static enum command_reach find_reach_in_model(const struct model *m, const struct model_command *in)
+{
+    const bool is_only_stored = model_cluster(m) && model_cluster(m)->is_mirror &&
+                                !sets_parameters(in) && property_effects_spare_pacemaker(m, in);
+    return is_only_stored ? REACH_INERT : command_find_reach(in);
 }
 
 /* ---- edits ---- */
@@ -214,7 +224,8 @@ static int add_possible_of_part(const struct model *m, const struct model_comman
     /* A single machine mounts nothing elsewhere, and leaves a mount by hand to the agent. */
     if (e < 0 || !model_cluster(m) || !model_cluster(m)->is_mirror)
         return e;
-    p->disturbs_disks |= command_find_reach(in) == REACH_ADJUSTS && !adjusts_idle_object(m, in);
+    p->disturbs_disks |= command_find_reach(in) == REACH_ADJUSTS && !adjusts_idle_object(m, in) &&
+                         !property_effects_spare_pacemaker(m, in);
     return add_interrupted_disks(m, in, p);
 }
 
@@ -223,7 +234,7 @@ int possible_effects_list(const struct model *m, const struct model_command *com
 {
     const struct model_command *part;
     for (size_t i = 0; i < count; i++) {
-        ret->reach = MAX(ret->reach, command_find_reach(&commands[i]));
+        ret->reach = MAX(ret->reach, find_reach_in_model(m, &commands[i]));
         ret->restarts |= command_may_restart(&commands[i]);
         COMMAND_PARTS_FOREACH (part, &commands[i])
             if (add_possible_of_part(m, part, ret) < 0)

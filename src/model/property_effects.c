@@ -2,6 +2,7 @@
 #include "model/property_effects.h"
 
 #include <inttypes.h>
+#include <strings.h>
 
 #include "base/duration.h"
 #include "model/schema.h"
@@ -136,4 +137,39 @@ int property_effects_warn(const struct model *m, const struct object *o,
     if (place == ON_ONE_MACHINE && o->type == OBJECT_RESOURCE)
         return warn_of_lost_backoff(o, changes, warnings);
     return 0;
+}
+
+static bool is_common_only_stored(const struct object *o, const struct property *p)
+{
+    for (const struct property_effect *e = effects; e < effects + ARRAY_SIZE(effects); e++)
+        if (e->type == o->type && text_equal(e->name, p->name))
+            return e->advice[IN_OWN_GROUP] && e->advice[IN_FOREIGN_GROUP];
+    return schema_find(o->type, p->name) && !text_equal(p->name, PERSISTENT_STATE);
+}
+
+/* Even a label can give a resource that does not run another attempt. */
+static bool is_private_only_stored(const struct object *o, const struct property *p)
+{
+    if (strncasecmp(p->name, "Pacemaker.", strlen("Pacemaker.")) == 0)
+        return false;
+    return o->type == OBJECT_GROUP ||
+           (o->state == RESOURCE_ONLINE &&
+            property_is_label(((const struct resource *)o)->resource_type, p));
+}
+
+bool property_effects_spare_pacemaker(const struct model *m, const struct model_command *in)
+{
+    _cleanup_(property_table_fini) struct property_table changes = {};
+    const bool is_common = in->kind == COMMAND_SET_COMMON_PROPERTIES;
+    if (!is_common && in->kind != COMMAND_SET_PRIVATE_PROPERTIES)
+        return false;
+    if (!in->object_id || (in->object_type != OBJECT_GROUP && in->object_type != OBJECT_RESOURCE))
+        return false;
+    const struct object *o = model_object(m, in->object_type, in->object_id);
+    if (!o || property_list_decode(in->data, in->size, &changes) < 0)
+        return false;
+    for (size_t i = 0; i < changes.count; i++)
+        if (!(is_common ? is_common_only_stored : is_private_only_stored)(o, &changes.items[i]))
+            return false;
+    return true;
 }

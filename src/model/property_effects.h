@@ -14,6 +14,10 @@ bool restart_keeps_trying(const struct object *resource);
 /* Returns the wait after RestartThreshold without that backoff, or UINT32_MAX for no retry. */
 uint32_t restart_retry_ms(const struct object *resource);
 
+/* Returns whether the command sets only properties of a group or resource that Pacemaker stores
+ * without acting on them. Returns false if that is not certain. */
+bool property_effects_spare_pacemaker(const struct model *m, const struct model_command *in);
+
 /* Appends "; " and a warning for each change that needs one. Returns 0 or -ENOMEM. */
 int property_effects_warn(const struct model *m, const struct object *o,
                           const struct property_table *changes, struct buffer *warnings);

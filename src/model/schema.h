@@ -43,6 +43,8 @@ struct property property_effective_common(const struct object *o, const struct p
 const struct property_table *object_private_schema(const struct object *o); /* or NULL */
 /* Returns a private property or its default, or NULL if it is neither set nor in the schema. */
 const struct property *property_effective_private(const struct object *o, const char *name);
+/* Returns whether the type's agent is known not to read the private property. */
+bool property_is_label(const struct resource_type *t, const struct property *p);
 /* Visits the private properties, including defaults, until the result is not 0. Returns that. */
 typedef int property_visitor(const struct property *p, void *context);
 int property_visit_private(const struct object *o, property_visitor *visit, void *context);

@@ -5,6 +5,7 @@
 import ctypes
 import json
 
+import clusport
 from commands import DUMMY, CommandTest, outcome
 from harness import BUILD, main, until
 from scripted_adapter import PacemakerTest, group, resource
@@ -179,6 +180,39 @@ class Pacemaker(PacemakerTest):
         self.hangs = True
         self.done("resource", "offline", "app")
         self.assertEqual([each["command"] for each in self.requests], ["offline"])
+
+    def test_only_a_property_with_an_effect_waits_for_the_scheduler(self):
+        self.report(groups=[group("files")], resources=[
+            resource("data", "files", agent="ocf:heartbeat:Filesystem",
+                     parameters={"device": "none", "directory": "/srv/data", "fstype": "tmpfs"}),
+            resource("job", "web", agent="ocf:clusport:generic-application",
+                     type="Generic Application")])
+        self.done("wait", "--for", "exists", "resource", "job")
+        cluster = self.enterContext(clusport.Cluster())
+        web, app, job = cluster.groups["web"], cluster.resources["app"], cluster.resources["job"]
+
+        def is_predicted(change, values):
+            self.previews.clear()
+            self.requests.clear()
+            change(values)
+            self.assertEqual(len(self.requests), 1)
+            return bool(self.previews)
+
+        for change, values, expected in (
+                (app.set_common, {"Description": "shop"}, False),
+                (app.set_common, {"description": "shop", "RestartDelay": 700}, False),
+                (web.set_common, {"Description": "shop"}, False),
+                (web.set, {"Team": "shop"}, False),
+                (app.set_common, {"Description": "shop", "restartthreshold": 7}, True),
+                (web.set_common, {"Priority": 3000}, True),
+                (app.set, {"fake": "1"}, True)):
+            with self.subTest(values):
+                self.assertEqual(is_predicted(change, values), expected)
+        with job.accept_data_loss():  # only the guard of disks is left
+            for values, expected in (({"Team": "shop"}, False), ({"CommandLine": "true"}, True),
+                                     ({"Pacemaker.priority": "5"}, True)):
+                with self.subTest(values):
+                    self.assertEqual(is_predicted(job.set, values), expected)
 
 
 if __name__ == "__main__":
