@@ -95,7 +95,8 @@ static struct old_replica read_old_replica(const json_t *o)
     return (struct old_replica){.resource = json_text_field(o, "resource"),
                                 .old_data = json_text_field(o, "old_data"),
                                 .lagging_node = json_text_or_null(o, "lagging_node"),
-                                .spare_node = json_text_or_null(o, "spare_node")};
+                                .spare_node = json_text_or_null(o, "spare_node"),
+                                .lacks_peer = json_is_true(json_object_get(o, "lacks_peer"))};
 }
 
 static int read_effect(const json_t *o, struct effects *ret)

@@ -24,6 +24,7 @@ struct old_replica {
     const char *old_data;     /* why it may lack writes; NULL if there is no such replica */
     const char *lagging_node; /* its node, if it can catch up there */
     const char *spare_node;   /* its node, if only the request would start it */
+    bool lacks_peer;          /* a missing DRBD peer hides whether it has caught up */
 };
 
 struct effect {

@@ -84,6 +84,17 @@ static uint32_t refuse_old_successor(const struct old_replica *successor, bool h
                           successor->resource, successor->old_data, ways);
 }
 
+/* A wait does not help, because the recovery stays hidden. `old_data` already advises to bring the
+ * missing node back. */
+static uint32_t refuse_replica_without_peer(const struct old_replica *replica, struct verdict *v)
+{
+    return verdict_refuse(v, OLD_DATA_REFUSAL,
+                          "'%s' could be promoted with old data (%s); if that node cannot return, "
+                          "run 'drbdadm status', and if the future primary is UpToDate and "
+                          "Connected, repeat the request with --accept-data-loss",
+                          replica->resource, replica->old_data);
+}
+
 /* Judges one of `all`. Without a primary at stake, only starts count. */
 static uint32_t judge_effect_on_replicas(const struct guard_case *c, const struct effects *all,
                                          const struct effect *e, bool has_primary,
@@ -100,6 +111,8 @@ static uint32_t judge_effect_on_replicas(const struct guard_case *c, const struc
                               "'clusport node pause %s', or repeat the request with "
                               "--accept-data-loss",
                               replica->resource, shell_escaped_name(replica->spare_node));
+    if (replica->lacks_peer && (is_promotion || has_successor))
+        return refuse_replica_without_peer(replica, v);
     if (is_promotion)
         return verdict_refuse(v, OLD_DATA_REFUSAL,
                               "'%s' would be promoted with old data (%s); wait until it has caught "

@@ -78,6 +78,13 @@ class OldData(PacemakerTest):
                                  refusal="first run 'clusport node pause node2'")
             self.assertEqual(errors.count("may lack the latest writes"), 1)
 
+    def test_refusal_advises_no_wait_while_a_peer_is_missing(self) -> None:
+        hidden = {**LAG, "lagging_node": "node2", "lacks_peer": True}
+        for self.actions in [{**PROMOTION, **hidden}], [{**DEMOTION, "old_successor": hidden}]:
+            errors = self.expect(False, "node drain node1", refusal="run 'drbdadm status'")
+            self.assertIn("UpToDate and Connected, repeat the request with --accept-data", errors)
+            self.assertNotIn("caught up", errors)
+
     def answer_preview(self, request: dict) -> None:
         """The replica catches up after `self.lag` previews. One without its probe gets an error."""
         if self.lag == 0:

@@ -349,6 +349,17 @@ static void only_a_replica_that_can_catch_up_is_awaited(void **state)
     expect_preview(c, DRAIN_2, UNMARKED);
 }
 
+static bool is_promoted_without_peer(const struct cluster *c)
+{
+    const json_t *action;
+    size_t i;
+    json_array_foreach (json_object_get(c->result, "actions"), i, action) {
+        if (json_is_true(json_object_get(action, "lacks_peer")))
+            return true;
+    }
+    return false;
+}
+
 /* While node1 is drained, DRBD's score does not show whether node3 has connected. */
 static void a_restarted_replica_of_drbd_is_behind_until_it_is_seen_connected(void **state)
 {
@@ -362,6 +373,13 @@ static void a_restarted_replica_of_drbd_is_behind_until_it_is_seen_connected(voi
     put_in_standby(c, "node3", "off");
     cluster_work(c);
     assert_true(is_drain_held_up(c));
+    assert_true(is_promoted_without_peer(c));
+    put_in_standby(c, "node1", "off");
+    cluster_work(c);
+    assert_true(is_drain_held_up(c));
+    assert_false(is_promoted_without_peer(c));
+    put_in_standby(c, "node1", "on");
+    cluster_work(c);
     set_score(c, "node3", "9999");
     set_score(c, "node3", "1000");
     assert_false(is_drain_held_up(c));
