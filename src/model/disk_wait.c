@@ -24,13 +24,13 @@ void disk_wait_skip(const struct resource *r, bool skips)
 }
 
 /* Appends the disks with the directory that holds the property's path, unless one is online or
- * among the user's providers. A state from before the service's start counts only after its
+ * among the user's direct providers. A state from before the service's start counts only after its
  * probe. */
 static int append_missing_disks(const struct model *m, const json_t *directories,
                                 const struct resource *user, const struct property *p,
                                 struct pointer_list *list)
 {
-    _cleanup_(list_fini) struct pointer_list others = {}, providers = {};
+    _cleanup_(list_fini) struct pointer_list others = {};
     const struct resource *disk = property_find_disk(m, directories, user, p);
     const char *id;
     const json_t *directory;
@@ -45,10 +45,8 @@ static int append_missing_disks(const struct model *m, const json_t *directories
         if (list_append(&others, (void *)each) < 0)
             return -ENOMEM;
     }
-    if (dependency_closure(user, PROVIDERS, &providers) < 0)
-        return -ENOMEM;
     for (size_t i = 0; i < others.count; i++)
-        if (list_contains(&providers, others.items[i]))
+        if (list_contains(&user->providers, others.items[i]))
             return 0;
     int r = list_append_once(list, (void *)disk);
     for (size_t i = 0; i < others.count && r == 0; i++)

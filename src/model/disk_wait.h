@@ -5,8 +5,8 @@
 #include "model/path_disks.h"
 
 /* On a single machine a start waits while the disk that holds one of the resource's paths is not
- * online, because the resource would write beneath that disk. The wait starts no disk. If
- * the resource depends on the disk, the dependency alone decides, because it may have alternatives.
+ * online, because the resource would write beneath that disk. The wait starts no disk. If the
+ * resource itself depends on the disk, that dependency alone decides: it may have alternatives.
  *
  * A resource never waits for a disk that waits for it: through dependencies, the order of groups,
  * nested disks, or other waits of this kind. A wait that would close a cycle does not begin. */

@@ -94,14 +94,50 @@ static int are_groups_tied(const struct model *m, const struct group *a, const s
     return list_contains(&before_a.groups, b) || list_contains(&before_b.groups, a);
 }
 
+/* Returns whether one of the resource's dependencies has no alternative outside the list. */
+static bool requires_one_of(const struct resource *r, const struct pointer_list *list)
+{
+    for (size_t first = 0, end; first < r->providers.count; first = end) {
+        size_t i = first;
+        end = dependency_alternatives(r, first);
+        while (i < end && list_contains(list, r->providers.items[i]))
+            i++;
+        if (i == end)
+            return true;
+    }
+    return false;
+}
+
+/* Returns 1 if the user names the disk in its own dependencies, or cannot run without the disk.
+ * Otherwise it returns 0 or -ENOMEM: a provider's alternative does not cover the user's files. */
+static int depends_on_disk(const struct path_notes *n, const struct resource *user,
+                           const struct resource *disk)
+{
+    _cleanup_(list_fini) struct pointer_list before_user = {}, bound = {};
+    if (has_disk_at_directory(n, &user->providers, disk))
+        return 1;
+    if (dependency_closure(user, PROVIDERS, &before_user) < 0)
+        return -ENOMEM;
+    for (size_t known = SIZE_MAX; known != bound.count;) {
+        known = bound.count;
+        for (size_t i = before_user.count; i-- > 0;) {
+            struct resource *each = before_user.items[i];
+            if ((disks_share_directory(n->directories, disk, each) ||
+                 requires_one_of(each, &bound)) &&
+                list_append_once(&bound, each) < 0)
+                return -ENOMEM;
+        }
+    }
+    return list_contains(&bound, user);
+}
+
 static int note_missing_dependency(const struct path_notes *n, const struct resource *user,
                                    const struct property *p, const struct resource *disk)
 {
-    _cleanup_(list_fini) struct pointer_list before_user = {0}, before_disk = {0};
-    if (dependency_closure(user, PROVIDERS, &before_user) < 0)
-        return -ENOMEM;
-    if (has_disk_at_directory(n, &before_user, disk))
-        return 0;
+    _cleanup_(list_fini) struct pointer_list before_disk = {0};
+    const int depends = depends_on_disk(n, user, disk);
+    if (depends != 0)
+        return MIN(depends, 0);
     const int is_tied = are_groups_tied(n->model, user->group, disk->group);
     if (is_tied < 0 || dependency_closure(disk, PROVIDERS, &before_disk) < 0)
         return -ENOMEM;
