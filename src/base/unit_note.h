@@ -14,10 +14,6 @@
 /* This kind of a check's note says that the unit of an Offline resource runs. */
 #define NOTE_KIND_UNIT_ACTIVE "unit-active"
 
-/* These words stand between a unit and its node in the warning of an offline, if the stop of that
- * unit has outlasted the request. */
-#define NOTE_STILL_STOPPING " is still stopping on "
-
 static inline bool note_says_unmonitored(const char *note)
 {
     return strncmp(note, NOTE_UNMONITORED, strlen(NOTE_UNMONITORED)) == 0;

@@ -59,6 +59,7 @@ struct object_query {
     const uint8_t *parts; /* enum object_part */
     size_t part_count;
     uint32_t leader; /* only in the service: the id of the node that leads others, or 0 */
+    const struct json_t *stopping; /* only in the service: see progress_describe() */
 };
 
 /* Returns whether the types and parts exist. There must be a part, and none may come twice.

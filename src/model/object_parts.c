@@ -16,6 +16,7 @@ struct part_writer {
     const struct netinterface *interface;
     bool shows_secrets;
     uint32_t leader;
+    const struct json_t *stopping;
     struct parts_memo *memo;
     struct buffer *out;
 };
@@ -319,7 +320,8 @@ static void put_object_part(struct part_writer *w, enum object_part part)
     else if (part == PART_LAST_CHECK && r && r->checked_ns)
         object_table_put_number(w->out, (uint64_t)r->checked_ns / 1000000);
     else if ((part == PART_TO_ONLINE || part == PART_TO_OFFLINE) && (r || w->group))
-        put_owned_part(w, progress_describe(w->m, w->o, part == PART_TO_ONLINE, w->leader));
+        put_owned_part(
+            w, progress_describe(w->m, w->o, part == PART_TO_ONLINE, w->leader, w->stopping));
     else if (part == PART_EXPRESSION && r && r->alternatives.count > 0)
         put_owned_part(w, dependency_expression(r));
     else
@@ -337,6 +339,7 @@ void model_put_parts(const struct model *m, const struct object *o, const struct
         .interface = o->type == OBJECT_NETWORK_INTERFACE ? (const struct netinterface *)o : NULL,
         .shows_secrets = shows_secrets,
         .leader = q->leader,
+        .stopping = q->stopping,
         .memo = memo,
         .out = out};
     for (size_t i = 0; i < q->part_count; i++)

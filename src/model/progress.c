@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/progress.h"
 
+#include <jansson.h>
+
 #include "base/text.h"
 #include "change/progress.h"
 #include "model/disk.h"
@@ -16,6 +18,7 @@
 struct progress_search {
     const struct model *m;
     uint32_t leader;
+    const json_t *stopping;
     struct map *visited; /* has ids as keys, because many paths may lead to one provider */
     struct map *lost;    /* by the id of a visited object, the resource that keeps it down */
 };
@@ -196,6 +199,9 @@ static char *judge_progress(struct progress_search *s, const struct object *o, b
                                resource_status_bits(r) & STATUS_BEING_CHECKED
                                    ? "is being checked"
                                    : "has new parameters, which Pacemaker applies");
+        const char *unit = json_string_value(json_object_get(s->stopping, r->o.id));
+        if (unit && !to_online && !r->want_online)
+            return text_format(PROGRESS_CHECKING " %s", unit);
         restarts |= r->restarts;
     }
     if (strcmp(state, to_online ? "Online" : "Offline") == 0)
@@ -221,10 +227,13 @@ static char *judge_progress(struct progress_search *s, const struct object *o, b
 }
 
 char *progress_describe(const struct model *m, const struct object *o, bool to_online,
-                        uint32_t leader)
+                        uint32_t leader, const json_t *stopping)
 {
-    struct progress_search s = {
-        .m = m, .leader = leader, .visited = map_create(), .lost = map_create()};
+    struct progress_search s = {.m = m,
+                                .leader = leader,
+                                .stopping = stopping,
+                                .visited = map_create(),
+                                .lost = map_create()};
     char *text = s.visited && s.lost ? judge_progress(&s, o, to_online) : NULL;
     map_destroy(s.visited);
     map_destroy(s.lost);

@@ -492,6 +492,7 @@ static void service_close(struct service *s)
     holds_fini(s);
     json_decref(s->survey_cache.conditions);
     json_decref(s->survey_cache.strays);
+    json_decref(s->survey_cache.stopping);
     if (s->listen_fd >= 0)
         close(s->listen_fd);
     for (size_t i = 0; i < ARRAY_SIZE(handled_signals); i++)

@@ -26,7 +26,7 @@ struct judgement {
     char *first_warning;     /* r->warning before any verdict */
     unsigned verdicts;
     size_t submitted;
-    struct stray_stop *strays; /* they stop after the submitted command; may be NULL */
+    struct stray_stop *strays; /* the strays of the current command; may be NULL */
     /* forget_facts() resets these. */
     struct prediction *whole, *of_replicas; /* NULL until the engine is asked */
     const struct prediction *awaited;       /* the judgement goes on at its answer */
@@ -170,11 +170,29 @@ static void pass_dry_run(struct judgement *j)
         end_judgement(j, ERR_SUCCESS, NULL);
 }
 
+static void on_early_strays_stopped(struct request *r, const char *stopping)
+{
+    struct judgement *j = r->judgement;
+    if (!r->service->rpc) {
+        request_reply(r, ERR_CLUSTER_NODE_SHUTTING_DOWN);
+    } else if (stopping) {
+        request_explain(r,
+                        "%s, and needs resources of this group, so the group keeps running; repeat "
+                        "the request, or add --accept-data-loss to stop the group at once",
+                        stopping);
+        request_reply(r, ERR_DEPENDENT_RESOURCE_EXISTS);
+    } else {
+        request_submit(r, &j->commands[j->submitted - 1]);
+    }
+}
+
 static void submit_next_command(struct judgement *j)
 {
     struct model_command *command = &j->commands[j->submitted++];
     if (stray_units_prepare_stop(j->request, command, &j->strays) < 0)
         request_reply(j->request, ERR_NOT_ENOUGH_MEMORY);
+    else if (stray_units_have_turn(j->strays, STRAYS_BEFORE_COMMAND) && !is_loss_accepted(j))
+        stray_units_stop(j->strays, STRAYS_BEFORE_COMMAND, on_early_strays_stopped);
     else
         request_submit(j->request, command);
 }
@@ -478,7 +496,7 @@ static void judge_request_again(struct judgement *j)
                       "--accept-data-loss");
 }
 
-static void on_stray_stop_ended(struct request *r)
+static void on_late_strays_stopped(struct request *r, const char *)
 {
     r->flight.wait.done(&r->flight.wait, ERR_SUCCESS);
 }
@@ -492,7 +510,9 @@ bool request_judge_continue(struct request *r)
         return true;
     }
     if (j && j->strays && (!result || result == ERR_IO_PENDING)) {
-        stray_units_stop(TAKE_PTR(j->strays), on_stray_stop_ended);
+        stray_units_stop(TAKE_PTR(j->strays),
+                         is_loss_accepted(j) ? STRAYS_OF_BOTH_TURNS : STRAYS_AFTER_COMMAND,
+                         on_late_strays_stopped);
         return true;
     }
     if (!j || j->submitted == j->count || (result && result != ERR_RESOURCE_PROPERTIES_STORED))

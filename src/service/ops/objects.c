@@ -119,7 +119,8 @@ PRIVATE_OPERATION(ReadObjectsEx)
                   .name = a->name,
                   .parts = a->parts.data,
                   .part_count = a->parts.size,
-                  .leader = pipeline_leader(r->service->pipeline)},
+                  .leader = pipeline_leader(r->service->pipeline),
+                  .stopping = r->service->survey_cache.stopping},
         .to_skip = a->skipped,
         .is_checking = strcmp(stale, "checking") == 0};
     const int error = selection_decode(a->selection.data, a->selection.size, &p.selection);

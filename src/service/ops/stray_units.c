@@ -18,18 +18,27 @@
 /* The strays are a JSON object {NODE: {RESOURCE: stray}}, by the node's name and the resource's id.
  * A stray has the "sequence" of the resource's state, the "time" when it was first found, and the
  * names of the running "units" and "triggers". It has "needed_by" if systemd would stop that other
- * unit along with them, and "stays" if its node could not stop it. */
+ * unit along with them, "is_logged" once its stop has begun, and "stays" if its node could not stop
+ * it. */
 
-#define STOP_TIMEOUT_USEC 2000000 /* systemd continues a stop after the reply */
+/* A request waits this long for a stop before its command, and after it. The library gives up
+ * after a minute. */
+#define EARLY_PATIENCE_USEC 30000000
+#define LATE_PATIENCE_USEC 2000000
+#define STOP_TIMEOUT_USEC (24 * 3600 * UINT64_C(1000000)) /* the service follows a stop so long */
 
 /* It is in the call's arena. */
 struct stray_stop {
     struct request *request;
-    void (*done)(struct request *r);
+    stray_units_stopped *done;
+    enum stray_turn turn;
+    struct survey *survey; /* the survey that stops the units, while the request waits for it */
+    sd_event_source *patience;
     size_t count;
     struct {
         const char *id;
         int64_t sequence;
+        enum stray_turn turn;
     } resources[];
 };
 
@@ -174,7 +183,7 @@ static void ask_with_units(struct survey *s, const char *node, uint32_t question
 static bool is_listed_for_stop(const struct stray_stop *stop, const struct resource *r)
 {
     for (size_t i = 0; i < stop->count; i++)
-        if (strcmp(stop->resources[i].id, r->o.id) == 0)
+        if (strcmp(stop->resources[i].id, r->o.id) == 0 && (stop->resources[i].turn & stop->turn))
             return stop->resources[i].sequence == r->o.state_sequence && !r->want_online &&
                    may_stray_on(r, NULL);
     return false;
@@ -293,12 +302,13 @@ int stray_units_append_conditions(json_t *list, const struct service *s)
 
 /* ---- stopping them ---- */
 
+static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *of_node);
+
 /* The survey keeps a node's strays until they have stopped. */
 static void on_units_stopped(struct survey *s, const struct survey_answer *a)
 {
     json_t *known = json_object_get(s->service->survey_cache.strays, a->node);
     json_t *of_node = json_object_get(s->strays, a->node);
-    bool is_unchanged = !survey_error(s);
     const char *id;
     json_t *stray;
     json_object_foreach (of_node, id, stray) {
@@ -306,34 +316,71 @@ static void on_units_stopped(struct survey *s, const struct survey_answer *a)
             json_object_del(known, id);
         else if (a->code != ERR_IO_PENDING)
             survey_note_result(s, json_object_set_new(stray, "stays", json_true()));
-        is_unchanged = is_unchanged && find_unchanged_resource(survey_model(s), id,
-                                                               json_object_get(stray, "sequence"));
     }
-    if (a->code == ERR_IO_PENDING && is_unchanged)
-        survey_ask(s, a->node, STOP_UNITS, a->input, on_units_stopped);
+    if (a->code == ERR_IO_PENDING && !survey_error(s))
+        ask_node_to_stop_strays(s, a->node, of_node);
     else if (a->code == ERR_SUCCESS)
         json_object_clear(of_node);
 }
 
-/* The command is done, so a lack of memory only costs a warning. */
-static void on_strays_stopped(struct survey *s)
+/* Makes a wait for Offline outlast the stop. The survey remembers its marks in `sequences`. */
+static void mark_stopping_stray(struct survey *s, const char *id, const char *text)
 {
-    struct stray_stop *stop = s->context;
+    json_t **all = &s->service->survey_cache.stopping;
+    json_auto_t *mark = json_string(text);
+    if (!*all)
+        *all = json_object();
+    if (json_object_set(s->sequences, id, mark) == 0)
+        json_object_set(*all, id, mark);
+}
+
+/* Lets the request go on. A lack of memory only costs a warning or a mark. */
+static void release_waiting_request(struct survey *s)
+{
+    struct stray_stop *stop = TAKE_PTR(s->context);
+    _cleanup_free_ char *stopping = NULL;
     const char *node, *id;
     json_t *of_node;
     const json_t *stray;
+    if (!stop)
+        return;
+    stop->survey = NULL;
+    stop->patience = sd_event_source_disable_unref(stop->patience);
     json_object_foreach (s->strays, node, of_node) {
         json_object_foreach (of_node, id, stray) {
+            const bool stays = json_object_get(stray, "stays");
             _cleanup_free_ char *text =
-                json_object_get(stray, "stays")
-                    ? text_format("%s has not stopped on %s; 'systemctl status' there says why",
-                                  name_first_unit(stray), node)
-                    : text_format("%s" NOTE_STILL_STOPPING "%s", name_first_unit(stray), node);
-            if (text)
+                stays ? text_format("%s has not stopped on %s; 'systemctl status' there says why",
+                                    name_first_unit(stray), node)
+                      : text_format("%s is still stopping on %s", name_first_unit(stray), node);
+            if (text && !stays)
+                mark_stopping_stray(s, id, text);
+            if (text && (stays || stop->turn != STRAYS_BEFORE_COMMAND))
                 request_add_warning(stop->request, text);
+            if (!stays && !stopping)
+                stopping = TAKE_PTR(text);
         }
     }
-    stop->done(stop->request);
+    stop->done(stop->request, stopping);
+}
+
+static int on_stray_patience_ended(sd_event_source *, uint64_t, void *context)
+{
+    const struct stray_stop *stop = context;
+    release_waiting_request(stop->survey);
+    return 0;
+}
+
+/* A later stop of the same unit may have replaced a mark. */
+static void on_strays_stopped(struct survey *s)
+{
+    const char *id;
+    const json_t *mark;
+    release_waiting_request(s);
+    json_t *all = s->service->survey_cache.stopping;
+    json_object_foreach (s->sequences, id, mark)
+        if (json_object_get(all, id) == mark)
+            json_object_del(all, id);
 }
 
 static void warn_of_needed_stray(const struct stray_stop *stop, const json_t *stray)
@@ -349,12 +396,12 @@ static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *
 {
     json_auto_t *names = json_array();
     const char *id;
-    const json_t *stray;
+    json_t *stray;
     void *next;
     json_object_foreach_safe (of_node, next, id, stray) {
         const struct resource *r =
             find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
-        if (!r) {
+        if (!r || r->want_online) {
             json_object_del(of_node, id);
             continue;
         }
@@ -365,6 +412,9 @@ static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *
         }
         json_auto_t *own = list_units_to_stop(stray);
         survey_note_result(s, json_array_extend(names, own));
+        if (json_object_get(stray, "is_logged"))
+            continue;
+        survey_note_result(s, json_object_set_new(stray, "is_logged", json_true()));
         log_info("stopping_stray_unit resource=%s node=%s unit=%s", log_quote(r->o.name),
                  log_quote(node), log_quote(name_first_unit(stray)));
     }
@@ -381,10 +431,17 @@ static void on_strays_found(struct survey *found)
     const char *node;
     json_t *of_node;
     if (!s) {
-        stop->done(stop->request);
+        stop->done(stop->request, NULL);
         return;
     }
-    s->request = NULL; /* the repeated questions would use up the client's quota */
+    s->request = NULL; /* it may outlast the request, and would use up the client's quota */
+    stop->survey = s;
+    survey_note_result(
+        s, sd_event_add_time_relative(s->service->loop, &stop->patience, CLOCK_MONOTONIC,
+                                      stop->turn == STRAYS_BEFORE_COMMAND ? EARLY_PATIENCE_USEC
+                                                                          : LATE_PATIENCE_USEC,
+                                      0, on_stray_patience_ended, stop));
+    s->sequences = json_object();
     s->strays = json_incref(found->strays);
     json_object_foreach (s->strays, node, of_node)
         ask_node_to_stop_strays(s, node, of_node);
@@ -395,6 +452,19 @@ static void on_strays_found(struct survey *found)
 static bool is_stopped_again(const struct resource *r)
 {
     return r->o.state == RESOURCE_OFFLINE && !r->want_online && may_stray_on(r, NULL);
+}
+
+/* Returns 1 if the stop of its group would stop one of the resource's direct or indirect providers,
+ * 0 or -ENOMEM. */
+static int has_running_provider(const struct resource *r)
+{
+    _cleanup_(list_fini) struct pointer_list providers = {};
+    if (dependency_closure(r, PROVIDERS, &providers) < 0)
+        return -ENOMEM;
+    for (size_t i = 0; i < providers.count; i++)
+        if (((const struct object *)providers.items[i])->state != RESOURCE_OFFLINE)
+            return 1;
+    return 0;
 }
 
 int stray_units_prepare_stop(struct request *r, const struct model_command *in,
@@ -418,8 +488,12 @@ int stray_units_prepare_stop(struct request *r, const struct model_command *in,
             stop = request_alloc(r, sizeof(*stop) + all->count * sizeof(*stop->resources));
             if (!stop)
                 return -ENOMEM;
-            *stop = (struct stray_stop){.request = r};
+            *stop = (struct stray_stop){.request = r, .turn = STRAYS_OF_BOTH_TURNS};
         }
+        const int is_early = g ? has_running_provider(each) : 0;
+        if (is_early < 0)
+            return is_early;
+        stop->resources[stop->count].turn = is_early ? STRAYS_BEFORE_COMMAND : STRAYS_AFTER_COMMAND;
         stop->resources[stop->count].id = request_text(r, each->o.id);
         stop->resources[stop->count].sequence = each->o.state_sequence;
         if (!stop->resources[stop->count++].id)
@@ -429,14 +503,23 @@ int stray_units_prepare_stop(struct request *r, const struct model_command *in,
     return 0;
 }
 
-void stray_units_stop(struct stray_stop *stop, void (*done)(struct request *r))
+bool stray_units_have_turn(const struct stray_stop *stop, enum stray_turn turn)
+{
+    for (size_t i = 0; stop && i < stop->count; i++)
+        if (stop->resources[i].turn & turn)
+            return true;
+    return false;
+}
+
+void stray_units_stop(struct stray_stop *stop, enum stray_turn turn, stray_units_stopped *done)
 {
     struct survey *s = survey_begin(stop->request, SURVEY_TIMEOUT_USEC, on_strays_found, stop);
     if (!s) {
-        done(stop->request);
+        done(stop->request, NULL);
         return;
     }
     stop->done = done;
+    stop->turn = turn;
     s->request = NULL; /* no quota may keep a client from stopping something */
     ask_nodes_for_strays(s, stop);
     survey_unref(s);
@@ -451,16 +534,6 @@ struct stray_forecast {
     void *context;
 };
 
-/* A client awaits a slow stop with dry runs, and its next status must not show the unit. */
-static void forget_ended_strays(const struct survey *s, const char *node, const json_t *running)
-{
-    const char *id;
-    const json_t *sequence;
-    json_object_foreach (s->sequences, id, sequence)
-        if (!json_object_get(running, id))
-            json_object_del(json_object_get(s->service->survey_cache.strays, node), id);
-}
-
 static void on_strays_foreseen_by_nodes(struct survey *s)
 {
     const struct stray_forecast *f = s->context;
@@ -468,7 +541,6 @@ static void on_strays_foreseen_by_nodes(struct survey *s)
     json_t *of_node;
     const json_t *stray;
     json_object_foreach (survey_error(s) ? NULL : s->strays, node, of_node) {
-        forget_ended_strays(s, node, of_node);
         json_object_foreach (of_node, id, stray) {
             const struct resource *r =
                 find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
