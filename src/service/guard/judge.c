@@ -170,20 +170,14 @@ static void pass_dry_run(struct judgement *j)
         end_judgement(j, ERR_SUCCESS, NULL);
 }
 
-static void on_early_strays_stopped(struct request *r, const char *stopping)
+/* A unit that is still stopping only causes a warning, because a stop is never refused. */
+static void on_early_strays_stopped(struct request *r)
 {
     struct judgement *j = r->judgement;
-    if (!r->service->rpc) {
-        request_reply(r, ERR_CLUSTER_NODE_SHUTTING_DOWN);
-    } else if (stopping) {
-        request_explain(r,
-                        "%s, and needs resources of this group, so the group keeps running; repeat "
-                        "the request, or add --accept-data-loss to stop the group at once",
-                        stopping);
-        request_reply(r, ERR_DEPENDENT_RESOURCE_EXISTS);
-    } else {
+    if (r->service->rpc)
         request_submit(r, &j->commands[j->submitted - 1]);
-    }
+    else
+        request_reply(r, ERR_CLUSTER_NODE_SHUTTING_DOWN);
 }
 
 static void submit_next_command(struct judgement *j)
@@ -496,7 +490,7 @@ static void judge_request_again(struct judgement *j)
                       "--accept-data-loss");
 }
 
-static void on_late_strays_stopped(struct request *r, const char *)
+static void on_late_strays_stopped(struct request *r)
 {
     r->flight.wait.done(&r->flight.wait, ERR_SUCCESS);
 }

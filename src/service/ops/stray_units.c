@@ -338,7 +338,6 @@ static void mark_stopping_stray(struct survey *s, const char *id, const char *te
 static void release_waiting_request(struct survey *s)
 {
     struct stray_stop *stop = TAKE_PTR(s->context);
-    _cleanup_free_ char *stopping = NULL;
     const char *node, *id;
     json_t *of_node;
     const json_t *stray;
@@ -355,13 +354,11 @@ static void release_waiting_request(struct survey *s)
                       : text_format("%s is still stopping on %s", name_first_unit(stray), node);
             if (text && !stays)
                 mark_stopping_stray(s, id, text);
-            if (text && (stays || stop->turn != STRAYS_BEFORE_COMMAND))
+            if (text)
                 request_add_warning(stop->request, text);
-            if (!stays && !stopping)
-                stopping = TAKE_PTR(text);
         }
     }
-    stop->done(stop->request, stopping);
+    stop->done(stop->request);
 }
 
 static int on_stray_patience_ended(sd_event_source *, uint64_t, void *context)
@@ -431,7 +428,7 @@ static void on_strays_found(struct survey *found)
     const char *node;
     json_t *of_node;
     if (!s) {
-        stop->done(stop->request, NULL);
+        stop->done(stop->request);
         return;
     }
     s->request = NULL; /* it may outlast the request, and would use up the client's quota */
@@ -515,7 +512,7 @@ void stray_units_stop(struct stray_stop *stop, enum stray_turn turn, stray_units
 {
     struct survey *s = survey_begin(stop->request, SURVEY_TIMEOUT_USEC, on_strays_found, stop);
     if (!s) {
-        done(stop->request, NULL);
+        done(stop->request);
         return;
     }
     stop->done = done;
