@@ -26,7 +26,6 @@ class TypicalCommits(Commits, OnNodes):
     seeds = [2]
     kills = [3, 14]
     restarts_provider_in_maintenance = True
-    prunes_beside_maintenance = False
     restarts_with_alternatives = False
 
 

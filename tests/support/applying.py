@@ -88,7 +88,6 @@ class Commits(Applying):
     nodes = ["node1"]
     seeds = range(1, 5)
     restarts_provider_in_maintenance = False
-    prunes_beside_maintenance = True
     restarts_with_alternatives = True
 
     def test_one_export_over_another(self):
@@ -181,14 +180,12 @@ class Commits(Applying):
     def test_maintenance_holds_off_restarts_and_deletions(self):
         def site(db, server):
             return [GROUP, self.app("db", db), self.app("server", server), depend("server", "db")]
-        self.apply(0, [*site(1, 1), self.app("old"), self.app("unrelated"), ONLINE])
+        self.apply(0, [*site(1, 1)[:-1], self.app("old"), depend("server", "[db] and [old]"), ONLINE])
         self.command("resource", "maintenance", "server", "on")
         try:
             self.take_starts()
-            kept = [] if self.prunes_beside_maintenance else ["unrelated"]
-            plan = self.plan(3 if kept else 0, [*site(1, 1), self.app("old")], "--prune")
-            self.assertEqual([each["name"] for each in plan.get("not_deleted", [])], kept)
-            self.assertCountEqual(self.field("group", "web", "resources"), ["db", "server", "old", *kept])
+            for _ in range(2):  # the first run removes the dependency
+                self.assertEqual([each["name"] for each in self.plan(3, site(1, 1), "--prune")["not_deleted"]], ["old"])
             said = self.apply(3, site(2, 2), "--prune")
             self.assertIn("not deleted: resource 'old'", said)
             at_once = ["db 2"] if self.restarts_provider_in_maintenance else []
@@ -213,6 +210,17 @@ class Commits(Applying):
                 self.assertNotRegex(said, "old properties|not managed, so")
             finally:
                 self.attempt_command("resource", "maintenance", "server", "off")
+
+    def test_an_offline_line_prunes_no_leftover_in_maintenance(self):
+        self.apply(0, [GROUP, self.app("server"), self.app("old"), ONLINE])
+        self.command("resource", "maintenance", "old", "on")
+        try:
+            is_refused = self.attempt_command("group", "offline", "web", "--dry-run").returncode != 0
+            said = self.apply(1 if is_refused else 3, [GROUP, self.app("server"), "clusport group offline web"], "--prune")
+            self.assertNotIn("another program", said)
+            self.assertEqual(self.states("old"), ["Online" if is_refused else "Offline"])
+        finally:
+            self.attempt_command("resource", "maintenance", "old", "off")
 
     def test_the_restart_of_all_alternatives_is_planned_as_the_engine_does_it(self):
         def site(version):

@@ -31,6 +31,8 @@ static bool needs_more_steps(const struct plan *running, const struct plan_objec
         return true;
     if (!own)
         return fresh->is_pruned || fresh->starts || fresh->stops;
+    if (own->is_leftover && own->is_spared)
+        return false; /* it stays even if the maintenance has ended by now */
     if (fresh->is_pruned != is_step_ahead(own, STEP_DELETE))
         return true;
     if (!fresh->group && (fresh->is_leftover || (fresh->wanted && fresh->starts)))

@@ -102,12 +102,11 @@ bool loses_clause(const struct plan_object *r, bool (*leaves)(const struct plan_
  * command, so the service decides whether that ends the maintenance. */
 static void respect_maintenance(const struct plan *p, struct plan_object *g)
 {
-    bool has_earlier_properties = false;
     for (size_t i = g->members.count; i-- > 0;) {
         struct plan_object *r = g->members.items[i];
-        r->is_spared |= r->is_unmanaged && r->is_up && declared_run(r) != RUN_OFFLINE &&
-                        declared_run(g) != RUN_OFFLINE;
-        has_earlier_properties |= is_restart_deferred(r) || (r->is_spared && r->may_be_stale);
+        const bool has_offline_line =
+            !r->is_leftover && (declared_run(r) == RUN_OFFLINE || declared_run(g) == RUN_OFFLINE);
+        r->is_spared |= r->is_unmanaged && r->is_up && !has_offline_line;
         for (size_t k = 0; k < r->link_count; k++)
             r->links[k].provider->is_spared |= r->is_spared;
         g->is_spared |= r->is_spared;
@@ -116,10 +115,9 @@ static void respect_maintenance(const struct plan *p, struct plan_object *g)
             plan_add_detail(r, json_pack("{s:s}", "part", "restart"));
     }
     g->is_pruned = g->is_leftover && p->options.prunes && !g->is_spared;
-    /* The earlier properties may still need a leftover, and a group is deleted only as a whole. */
-    const bool keeps_leftovers = g->is_leftover ? g->is_spared : has_earlier_properties;
+    /* The resource may still use any leftover, even after the files have removed a dependency. */
     PLAN_FOREACH (r, g->members) {
-        r->is_spared |= r->is_leftover && keeps_leftovers;
+        r->is_spared |= r->is_leftover && g->is_spared;
         r->is_pruned = r->is_leftover && p->options.prunes && !r->is_spared;
     }
 }

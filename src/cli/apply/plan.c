@@ -375,8 +375,8 @@ static bool read_plan_states(struct plan *p)
         if (!r || !r->present)
             continue;
         r->node = or_exit(strdup(row[NODE]));
-        r->may_be_stale = has_text_prefix(row[DETAIL], "unmanaged");
-        r->is_unmanaged = r->may_be_stale || strstr(row[DETAIL], DETAIL_IN_MAINTENANCE);
+        r->is_unmanaged =
+            has_text_prefix(row[DETAIL], "unmanaged") || strstr(row[DETAIL], DETAIL_IN_MAINTENANCE);
         r->has_recovered = strstr(row[DETAIL], "last failure at");
         r->is_online = strcmp(row[STATE], "Online") == 0;
         r->is_up = strcmp(row[STATE], "Offline") != 0 && strcmp(row[STATE], "Failed") != 0;

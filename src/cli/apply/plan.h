@@ -52,7 +52,6 @@ struct plan_object {
     bool is_online, is_up, has_failed;
     bool has_recovered; /* it has a failure on record */
     bool is_unmanaged;  /* it is in maintenance, or Pacemaker leaves it alone for another reason */
-    bool may_be_stale;  /* Pacemaker leaves it alone, and so does not compare its parameters */
     bool is_settling;   /* Pacemaker has yet to apply its parameters, or those of a provider */
     char *node;         /* NULL for a new one */
 
