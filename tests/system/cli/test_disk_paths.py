@@ -157,9 +157,12 @@ class SingleMachine(CliTest):
         self.do(f"resource create spare --group db {DUMMY}", f"resource create app --group db {DUMMY} fake=/srv/db/www",
                 f"resource create front --group db {DUMMY} fake=/srv/db/www",
                 "resource depend app '[data] or [spare]'", "resource depend front app",
-                "resource online spare --wait", "resource online front --wait", "resource restart app", "resource fail app")
-        self.await_state("online", "front")
+                "resource online spare --wait", "resource online app --wait", "resource restart app", "resource fail app")
+        self.await_state("online", "app")
         self.assertEqual(self.show("data")["state"], "Offline")
+        self.assertEqual(re.findall(r"(\w+) has its fake on the disk data", run("check").stdout), ["front"])
+        self.assertIn("it starts after the disk 'data'", run("resource", "online", "front", "--wait").stderr)
+        self.assertEqual(self.show("front")["state"], "OnlinePending")
 
     def test_start_beneath_the_disk(self):
         self.do(f"resource create 'my app' --group db {DUMMY} fake=/srv/db/www")
