@@ -355,10 +355,10 @@ static uint32_t refuse_stranding_restart(const struct guard_case *c, struct verd
         if (e->awaited_disk)
             return verdict_refuse(
                 v, ERR_DEPENDENCY_NOT_FOUND,
-                "'%s' would stop, and not start again until the disk '%s' is "
-                "online, which holds one of its paths; if it needs no disk there, "
-                "run 'clusport resource set %s " IGNORE_DISK_PATHS "=true' first, "
-                "or repeat the request with --accept-data-loss",
+                "'%s' would stop, and not start again until the disk '%s' is online, which holds "
+                "one of its paths; bring that disk online first; if the resource needs no disk "
+                "there, run 'clusport resource set %s " IGNORE_DISK_PATHS "=true', or repeat the "
+                "request with --accept-data-loss",
                 e->resource, e->awaited_disk, shell_escaped_name(e->resource));
     return ERR_SUCCESS;
 }
