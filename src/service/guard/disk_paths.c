@@ -110,8 +110,8 @@ static bool requires_one_of(const struct resource *r, const struct pointer_list 
 
 /* Returns 1 if the user names the disk in its own dependencies, or cannot run without the disk.
  * Otherwise it returns 0 or -ENOMEM: a provider's alternative does not cover the user's files. */
-static int depends_on_disk(const struct path_notes *n, const struct resource *user,
-                           const struct resource *disk)
+static int is_bound_to_disk(const struct path_notes *n, const struct resource *user,
+                            const struct resource *disk)
 {
     _cleanup_(list_fini) struct pointer_list before_user = {}, bound = {};
     if (has_disk_at_directory(n, &user->providers, disk))
@@ -135,7 +135,7 @@ static int note_missing_dependency(const struct path_notes *n, const struct reso
                                    const struct property *p, const struct resource *disk)
 {
     _cleanup_(list_fini) struct pointer_list before_disk = {0};
-    const int depends = depends_on_disk(n, user, disk);
+    const int depends = is_bound_to_disk(n, user, disk);
     if (depends != 0)
         return MIN(depends, 0);
     const int is_tied = are_groups_tied(n->model, user->group, disk->group);
