@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -146,11 +147,23 @@ static int verb_serve(struct cli *cli, int argc, char **argv)
     return exit_code;
 }
 
+/* Keeps the pages of a large answer for the next one. Getting them from the system again takes a
+ * third of the server's time for /metrics. With one arena, at most 64 MiB stay unused. */
+static void keep_pages_of_answers(void)
+{
+#ifdef __GLIBC__
+    mallopt(M_ARENA_MAX, 1);
+    mallopt(M_MMAP_THRESHOLD, 32 << 20);
+    mallopt(M_TRIM_THRESHOLD, 64 << 20);
+#endif
+}
+
 int main(int argc, char **argv)
 {
     static const struct command serve = {.name = "serve"};
     static struct cli cli = {.command = &serve};
     prctl(PR_SET_NAME, "clusport"); /* `clusport ports` and `ps` show what the user has typed */
+    keep_pages_of_answers();
     invocation_begin(&cli);
     int exit_code = take_global_options(&cli, &argc, argv);
     const int at = argc > 1 && strcmp(argv[1], "--") == 0 ? 2 : 1;
