@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
-#include <string.h>
 
 #include <clusport.h>
 #include <jansson.h>
 
-#include "base/buffer.h"
-#include "base/macro.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/options.h"
@@ -15,42 +12,19 @@
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 
-/* Returns whether the list has all kinds that begin with the prefix. It names each kind once. */
-static bool has_all_kinds(const char *kinds, const char *prefix, size_t length)
+/* Returns "*" for a list of all kinds, and otherwise the list, which names each kind only once. */
+static const char *abbreviate_kinds(const char *kinds)
 {
-    int missing = 0;
-    CLUSPORT_KIND kind;
-    for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
-        missing += strncmp(kind.pszName, prefix, length) == 0;
-    for (const char *at = kinds; *at; at += strcspn(at, ","), at += *at == ',')
-        missing -= strncmp(at, prefix, length) == 0;
-    return missing == 0;
-}
-
-/* Returns a malloc'ed filter for the same kinds: "*" for all, and "group.*" for all of groups. */
-static char *abbreviate_kinds(const char *kinds)
-{
-    if (has_all_kinds(kinds, "", 0))
-        return or_exit(strdup("*"));
-    _cleanup_(buffer_fini) struct buffer filter = {};
-    for (const char *at = kinds; *at; at += strcspn(at, ","), at += *at == ',') {
-        const size_t length = strcspn(at, ","), prefix = MIN(strcspn(at, ".") + 1, length);
-        const bool has_all = has_all_kinds(kinds, at, prefix);
-        const char *first = kinds; /* becomes the first kind with this prefix */
-        while (strncmp(first, at, prefix) != 0)
-            first += strcspn(first, ",") + 1;
-        if (!has_all || first == at)
-            buffer_printf(&filter, "%s%.*s%s", at == kinds ? "" : ",",
-                          (int)(has_all ? prefix : length), at, has_all ? "*" : "");
-    }
-    buffer_append(&filter, "", 1);
-    return or_exit(buffer_failed(&filter) ? NULL : buffer_take(&filter, &(size_t){}));
+    DWORD count = *kinds ? 1 : 0;
+    CLUSPORT_KIND next;
+    for (const char *at = kinds; *at; at++)
+        count += *at == ',';
+    return ClusportEnumKinds(count, &next) == ERROR_NO_MORE_ITEMS ? "*" : kinds;
 }
 
 static json_t *port_to_json(const CLUSPORT_PORT *p, bool is_for_table)
 {
-    _cleanup_free_ char *abbreviated = is_for_table ? abbreviate_kinds(p->pszKinds) : NULL;
-    const char *kinds = abbreviated ?: p->pszKinds;
+    const char *kinds = is_for_table ? abbreviate_kinds(p->pszKinds) : p->pszKinds;
     return or_exit(json_pack("{s:I, s:s, s:I, s:I, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "pid",
                              (json_int_t)p->dwPid, "program", p->pszProgram, "uid",
                              (json_int_t)p->dwUid, "version", (json_int_t)p->dwVersion, "kinds",

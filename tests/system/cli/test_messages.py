@@ -432,21 +432,10 @@ class Messages(CliTest):
 
     def test_ports_abbreviates_all_kinds(self):
         kinds = self.do("watch --kinds").split()
-        groups = [kind for kind in kinds if kind.startswith("group.")]
-        most = ",".join(groups[1:])
-        for options, listed, shown in (((), kinds, "*"), (("--filter", most), groups[1:], most),
-                                       (("--filter", "group.*,resource.state"),
-                                        [k for k in kinds if k in (*groups, "resource.state")],
-                                        "group.*,resource.state")):
+        for options, listed, shown in ((), kinds, "*"), (("--filter", ",".join(kinds[1:])), kinds[1:], ",".join(kinds[1:])):
             watch = self.spawn("watch", *options)
             until(lambda: (watch.pid, ",".join(listed)) in [(p["pid"], p["kinds"]) for p in self.json("ports")["ports"]])
             self.assertRegex(self.do("ports"), rf"\n{watch.pid} .* {re.escape(shown)}\n")
-
-    def test_ports_abbreviates_the_kinds_of_a_reconciler(self):
-        reconciler = self.spawn("reconcile")
-        reconciler.stdout.readline()
-        self.assertRegex(self.do("ports"),
-                         rf"\n{reconciler.pid} .* cluster\.\*,node\.\*,\S{{,90}}\n")
 
     def test_a_watch_reports_an_outage_and_lost_changes(self):
         watch = self.spawn("watch", "--filter", "group.added")
