@@ -97,7 +97,8 @@ class ApplicationLife(CommandTest):
         self.done("resource", "online", "database")
         until(lambda: re.search("OnlinePending.*CheckCommand failed with exit code 1.*\n"
                                 "database printed: .*notes",
-                                self.done("status", "database")))
+                                self.done("status", "database")),
+              lambda: "the check's error, but the status is:\n" + self.done("status", self.group))
         self.done("resource", "offline", "database", *WAIT)
         self.done("resource", "set", "database", "CheckCommand=psql -h \"$PWD\" -c 'select 1'")
         self.done("resource", "online", "database", *WAIT)
