@@ -35,11 +35,14 @@ static double heap(void)
     return (double)(m.uordblks + m.hblkhd);
 }
 
-static void make_ports(HCLUSTER cluster, unsigned count)
+static void make_ports(HCLUSTER cluster, HCHANGE *ports, unsigned count)
 {
-    for (unsigned i = 0; i < count; i++)
-        if (!CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_STATE, i))
+    for (unsigned i = 0; i < count; i++) {
+        ports[i] =
+            CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, CLUSTER_CHANGE_GROUP_STATE, i);
+        if (!ports[i])
             fail("no port: %u", GetLastError());
+    }
 }
 
 static void report_bytes(const char *side, double bytes, double max)
@@ -58,17 +61,21 @@ void measure_memory(void)
     char *folder = make_folder("/dev/shm");
     struct test_service *service = cluster_start(folder, NULL);
     HCLUSTER cluster = open_cluster();
-    unsigned count = usual_or(PORTS, 100);
+    const unsigned count = usual_or(PORTS, 100), first = usual_or(WARM_UP, 10);
+    HCHANGE ports[WARM_UP + PORTS] = {};
 
-    make_ports(cluster, usual_or(WARM_UP, 10));
+    make_ports(cluster, ports, first);
     double heap_before = heap();
     double pages_before = pages_of(getpid(), "Pss:");
     double service_before = pages_of(service_pid(service), "Private_Dirty:");
-    make_ports(cluster, count);
+    make_ports(cluster, ports + first, count);
     report_bytes("idle port, heap", (heap() - heap_before) / count, 1024);
     report_bytes("idle port, all pages", (pages_of(getpid(), "Pss:") - pages_before) / count, 1024);
     report_bytes("idle port, in the service",
                  (pages_of(service_pid(service), "Private_Dirty:") - service_before) / count, 0);
+    /* Closing any handle visits each port of the process, which would slow down later measures. */
+    for (unsigned i = 0; i < first + count; i++)
+        CloseClusterNotifyPort(ports[i]);
     CloseCluster(cluster);
     service_stop(service);
     remove_folder(folder);
