@@ -51,6 +51,9 @@ void feed_set_names_revision(struct feed_writer *w, uint64_t revision);
 struct feed_wake_word;
 /* Returns the user's wake word in *ret, and creates it if necessary. Returns 0 or -errno. */
 int feed_wake_word_open(struct feed_writer *w, uint32_t user, struct feed_wake_word **ret);
+/* Lets the user's readers wait for their groups, if the user has a wake word. That costs a second
+ * system call for each publication, so users without a state port do without it. */
+void feed_wake_by_groups(struct feed_writer *w, uint32_t user);
 /* Releases a wake word, once for each feed_wake_word_open(). Accepts NULL. */
 void feed_wake_word_close(struct feed_wake_word *word);
 /* Returns the descriptor of the word, which the service sends to readers. It belongs to the

@@ -108,7 +108,7 @@ struct feed_wake_page {
     _Atomic uint32_t sequence; /* the futex; each batch increments it */
     /* This futex counts alike, but is woken with the bits of feed_bits_of_group(). */
     _Atomic uint32_t group_sequence;
-    uint32_t has_group_sequence;
+    _Atomic uint32_t has_group_sequence; /* 0 until feed_wake_by_groups() */
 };
 
 /* A reader's mapping. */

@@ -119,11 +119,24 @@ int feed_create_private(size_t ring_size, struct feed_supply *supply,
     return 0;
 }
 
-int feed_wake_word_open(struct feed_writer *w, uint32_t user, struct feed_wake_word **ret)
+static struct feed_wake_word *find_wake_word(const struct feed_writer *w, uint32_t user)
 {
     struct feed_wake_word *word = w->words;
     while (word && word->user != user)
         word = word->next;
+    return word;
+}
+
+void feed_wake_by_groups(struct feed_writer *w, uint32_t user)
+{
+    struct feed_wake_word *word = find_wake_word(w, user);
+    if (word)
+        word->page->has_group_sequence = true;
+}
+
+int feed_wake_word_open(struct feed_writer *w, uint32_t user, struct feed_wake_word **ret)
+{
+    struct feed_wake_word *word = find_wake_word(w, user);
     if (!word) {
         void *map = NULL;
         word = calloc(1, sizeof(*word));
@@ -136,7 +149,6 @@ int feed_wake_word_open(struct feed_writer *w, uint32_t user, struct feed_wake_w
             return r;
         }
         word->page = map;
-        word->page->has_group_sequence = true;
         word->user = user;
         word->next = w->words;
         word->link = &w->words;
@@ -159,7 +171,7 @@ static void signal_wake_word(struct feed_wake_word *word, struct wake_bits bits)
     atomic_fetch_add_explicit(&word->page->sequence, 1, memory_order_release);
     atomic_fetch_add_explicit(&word->page->group_sequence, 1, memory_order_release);
     feed_futex_wake(&word->page->sequence, bits.kinds);
-    if (bits.groups)
+    if (bits.groups && word->page->has_group_sequence)
         feed_futex_wake(&word->page->group_sequence, bits.groups);
 }
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "feed/feed.h"
 #include "model/object_parts.h"
 #include "model/select.h"
 #include "service/ops/key_view.h"
@@ -132,6 +133,9 @@ PRIVATE_OPERATION(ReadObjectsEx)
         request_explain(r, SELECTION_LIMIT_TEXT);
         return ERR_INVALID_PARAMETER;
     }
+    if (p.selection) /* each state port with groups reads so before it waits */
+        feed_wake_by_groups(pipeline_feed_writer(r->service->pipeline),
+                            rpc_call_principal(r->call)->uid);
     const uint32_t code = object_query_is_for_key(&p.query)
                               ? key_view_init(&p.key, request_model(r), a->name, may_see_secrets(r))
                               : ERR_SUCCESS;

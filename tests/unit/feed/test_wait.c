@@ -105,6 +105,9 @@ static void a_waiter_for_a_group_sleeps_through_others(void **)
     _Atomic uint32_t *count =
         mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     assert_ptr_not_equal(count, MAP_FAILED);
+    assert_false(feed->wake->has_group_sequence);
+    feed_wake_by_groups(writer, USER);
+    assert_true(feed->wake->has_group_sequence);
     const pid_t waiter = fork();
     if (waiter == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
