@@ -46,8 +46,8 @@ static bool sets_parameters(const struct model_command *in)
     return in->kind == COMMAND_SET_PRIVATE_PROPERTIES && in->object_type == OBJECT_RESOURCE;
 }
 
-/* Also looks at the properties that the command sets. A resource's labels still count, because the
- * guards themselves read some, such as IgnoreDiskPaths. */
+/* Returns the command's reach, or REACH_INERT if Pacemaker only stores the properties that it sets.
+ * A resource's labels keep their reach, because the guards read some, such as IgnoreDiskPaths. */
 static enum command_reach find_reach_in_model(const struct model *m, const struct model_command *in)
 {
     const bool is_only_stored = model_cluster(m) && model_cluster(m)->is_mirror &&
