@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""An event of a named listener costs other programs and other names nothing."""
+"""An event of a named listener costs other programs and other names nothing, and a change in one
+group costs the reconcilers of other groups nothing."""
 
 import glob
 import re
@@ -37,6 +38,9 @@ class Cost(CliTest):
     def assert_wakes_nobody(self, work):
         idle = self.spawn("watch", "--filter", "node.state")
         self.await_port(idle)
+        self.assert_sleeps(idle, work)
+
+    def assert_sleeps(self, idle, work):
         began, before = time.monotonic(), sum_field(f"/proc/{idle.pid}/task/*/status", "voluntary_ctxt_switches")
         work()
         wakes = sum_field(f"/proc/{idle.pid}/task/*/status", "voluntary_ctxt_switches") - before
@@ -57,6 +61,21 @@ class Cost(CliTest):
                     pass
             self.assertIsNone(hook.poll())
         self.assert_wakes_nobody(work)
+
+    def test_a_change_wakes_no_reconciler_of_another_group(self):
+        """Groups share the 32 bits of a futex by their random ids, so each change is in another group."""
+        busy = [f"busy-{i}" for i in range(EVENTS)]
+        for name in "quiet", *busy:
+            self.done("group", "create", name)
+        idle = self.spawn("reconcile", "--group", "quiet")
+        self.assertIn("quiet", idle.stdout.readline())
+
+        def work():
+            for name in busy:
+                self.done("group", "set", name, "Description=new")
+        self.assert_sleeps(idle, work)
+        self.done("group", "set", "quiet", "--unchecked", "Weight=heavy")
+        self.assertIn("heavy", idle.stdout.readline())
 
     def count_written_bytes(self, events):
         before = sum_field(f"/proc/{self.service.process.pid}/io", "wchar")
