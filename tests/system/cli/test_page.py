@@ -696,7 +696,7 @@ class Cluster(ClusterInBrowser):
         self.browser.press("/", 191)
         self.browser.call("Input.insertText", text="WEB-R")
         self.browser.wait_for("$('group-list').children.length === 1 && $('node-list').children.length === 0")
-        self.assertIn("offline", self.browser.text("incident-list"))
+        self.browser.wait_for_text("incident-list", "offline")  # the page asks for the resource's incidents
         for _ in range(5):  # the four ranges come first
             self.browser.press("Tab", 9)
         self.browser.run(f"now = () => Date.now() + {20 * MINUTE_MS}; showAll()")  # the focus survives a new bar
