@@ -170,23 +170,11 @@ static void pass_dry_run(struct judgement *j)
         end_judgement(j, ERR_SUCCESS, NULL);
 }
 
-/* A unit that is still stopping only causes a warning, because a stop is never refused. */
-static void on_early_strays_stopped(struct request *r)
-{
-    struct judgement *j = r->judgement;
-    if (r->service->rpc)
-        request_submit(r, &j->commands[j->submitted - 1]);
-    else
-        request_reply(r, ERR_CLUSTER_NODE_SHUTTING_DOWN);
-}
-
 static void submit_next_command(struct judgement *j)
 {
     struct model_command *command = &j->commands[j->submitted++];
     if (stray_units_prepare_stop(j->request, command, &j->strays) < 0)
         request_reply(j->request, ERR_NOT_ENOUGH_MEMORY);
-    else if (stray_units_have_turn(j->strays, STRAYS_BEFORE_COMMAND) && !is_loss_accepted(j))
-        stray_units_stop(j->strays, STRAYS_BEFORE_COMMAND, on_early_strays_stopped);
     else
         request_submit(j->request, command);
 }
@@ -490,7 +478,8 @@ static void judge_request_again(struct judgement *j)
                       "--accept-data-loss");
 }
 
-static void on_late_strays_stopped(struct request *r)
+/* A unit that is still stopping only causes a warning, because a stop is never refused. */
+static void on_stray_stop_ended(struct request *r)
 {
     r->flight.wait.done(&r->flight.wait, ERR_SUCCESS);
 }
@@ -504,9 +493,7 @@ bool request_judge_continue(struct request *r)
         return true;
     }
     if (j && j->strays && (!result || result == ERR_IO_PENDING)) {
-        stray_units_stop(TAKE_PTR(j->strays),
-                         is_loss_accepted(j) ? STRAYS_OF_BOTH_TURNS : STRAYS_AFTER_COMMAND,
-                         on_late_strays_stopped);
+        stray_units_stop(TAKE_PTR(j->strays), on_stray_stop_ended);
         return true;
     }
     if (!j || j->submitted == j->count || (result && result != ERR_RESOURCE_PROPERTIES_STORED))

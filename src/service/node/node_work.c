@@ -89,6 +89,8 @@ static node_work find_node_work(uint32_t code)
         return read_unit_states;
     case STOP_UNITS:
         return stop_units;
+    case READ_UNIT_JOBS:
+        return read_unit_jobs;
     case CHECK_NEW_RESOURCE:
         return check_new_resource;
     default:

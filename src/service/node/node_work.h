@@ -84,14 +84,18 @@ uint32_t compare_disks(const struct node_question *q, struct buffer *answer);
 #define LIST_MOUNTS_AGAIN 15
 uint32_t list_node_mounts_again(const struct node_question *q, struct buffer *answer);
 /* Asks the same as DESCRIBE_UNITS, but only for what shows which units run. Release 1.9 knows
- * neither this question nor the next. */
+ * neither this question nor the next two. */
 #define READ_UNIT_STATES 16
 uint32_t read_unit_states(const struct node_question *q, struct buffer *answer);
-/* Tells the node to stop units, in the order of the JSON array in `input`. The result is
- * ERROR_IO_PENDING until all are down; it comes after a short pause, so that the asker can repeat
- * the question at once. */
+/* Tells the node to begin the stops of units, in the order of the JSON array in `input`. The result
+ * is ERROR_IO_PENDING if systemd has not answered in time; the asker then repeats the question. */
 #define STOP_UNITS 17
 uint32_t stop_units(const struct node_question *q, struct buffer *answer);
+/* Asks for the "Job" and "ActiveState" of these units, in the form of DESCRIBE_UNITS. The answer
+ * comes after a short pause, so that the asker can repeat the question at once. It can be
+ * ERROR_IO_PENDING too. */
+#define READ_UNIT_JOBS 18
+uint32_t read_unit_jobs(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

@@ -18,27 +18,21 @@
 /* The strays are a JSON object {NODE: {RESOURCE: stray}}, by the node's name and the resource's id.
  * A stray has the "sequence" of the resource's state, the "time" when it was first found, and the
  * names of the running "units" and "triggers". It has "needed_by" if systemd would stop that other
- * unit along with them, "is_logged" once its stop has begun, and "stays" if its node could not stop
- * it. */
+ * unit along with them, and "stays" if its node could not stop it. */
 
-/* A request waits this long for a stop before its command, and after it. The library gives up
- * after a minute. */
-#define EARLY_PATIENCE_USEC 30000000
-#define LATE_PATIENCE_USEC 2000000
+#define PATIENCE_USEC 2000000                             /* a request waits this long for a stop */
 #define STOP_TIMEOUT_USEC (24 * 3600 * UINT64_C(1000000)) /* the service follows a stop so long */
 
 /* It is in the call's arena. */
 struct stray_stop {
     struct request *request;
     stray_units_stopped *done;
-    enum stray_turn turn;
     struct survey *survey; /* the survey that stops the units, while the request waits for it */
     sd_event_source *patience;
     size_t count;
     struct {
         const char *id;
         int64_t sequence;
-        enum stray_turn turn;
     } resources[];
 };
 
@@ -119,6 +113,21 @@ static const char *find_needing_unit(const json_t *walk)
     return NULL;
 }
 
+/* Returns the name of a part of the first unit that runs for another resource, or NULL. */
+static const char *find_wanted_part(const struct model *m, const struct node *n,
+                                    const json_t *index, const json_t *walk)
+{
+    for (size_t i = 1; i < json_array_size(walk); i++) {
+        const json_t *unit = json_array_get(walk, i);
+        const char *name = json_text_field(unit, "name");
+        const struct resource *r = model_resource(m, json_text_field(index, name));
+        if (!unit_is_down(unit) && !unit_is_aside(unit) &&
+            ((r && !may_stray_on(r, n)) || is_part_of_running_resource(m, n, index, unit)))
+            return name;
+    }
+    return NULL;
+}
+
 /* A unit that is another resource, or a part of one, runs because the cluster wants it to. */
 static void add_stray_if_running(struct survey *s, const struct node *n, const struct resource *r,
                                  const json_t *index, const json_t *walk)
@@ -138,12 +147,15 @@ static void add_stray_if_running(struct survey *s, const struct node *n, const s
     if (json_array_size(units) == 0)
         return;
     const json_t *known = find_known_stray(s, n->o.name, r->o.id);
+    const char *needed_by = find_needing_unit(walk);
+    if (!needed_by)
+        needed_by = find_wanted_part(survey_model(s), n, index, walk);
     char now[RFC3339_SIZE];
     rfc3339_format_ms(clock_now_ns(CLOCK_REALTIME), now);
     json_t *stray =
         json_pack("{s:I, s:s, s:O, s:O, s:s*}", "sequence", (json_int_t)r->o.state_sequence, "time",
                   known ? json_text_field(known, "time") : now, "units", units, "triggers",
-                  triggers, "needed_by", find_needing_unit(walk));
+                  triggers, "needed_by", needed_by);
     survey_note_result(s,
                        json_object_set_new(json_object_get(s->strays, n->o.name), r->o.id, stray));
 }
@@ -183,7 +195,7 @@ static void ask_with_units(struct survey *s, const char *node, uint32_t question
 static bool is_listed_for_stop(const struct stray_stop *stop, const struct resource *r)
 {
     for (size_t i = 0; i < stop->count; i++)
-        if (strcmp(stop->resources[i].id, r->o.id) == 0 && (stop->resources[i].turn & stop->turn))
+        if (strcmp(stop->resources[i].id, r->o.id) == 0)
             return stop->resources[i].sequence == r->o.state_sequence && !r->want_online &&
                    may_stray_on(r, NULL);
     return false;
@@ -302,27 +314,6 @@ int stray_units_append_conditions(json_t *list, const struct service *s)
 
 /* ---- stopping them ---- */
 
-static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *of_node);
-
-/* The survey keeps a node's strays until they have stopped. */
-static void on_units_stopped(struct survey *s, const struct survey_answer *a)
-{
-    json_t *known = json_object_get(s->service->survey_cache.strays, a->node);
-    json_t *of_node = json_object_get(s->strays, a->node);
-    const char *id;
-    json_t *stray;
-    json_object_foreach (of_node, id, stray) {
-        if (a->code == ERR_SUCCESS)
-            json_object_del(known, id);
-        else if (a->code != ERR_IO_PENDING)
-            survey_note_result(s, json_object_set_new(stray, "stays", json_true()));
-    }
-    if (a->code == ERR_IO_PENDING && !survey_error(s))
-        ask_node_to_stop_strays(s, a->node, of_node);
-    else if (a->code == ERR_SUCCESS)
-        json_object_clear(of_node);
-}
-
 /* Makes a wait for Offline outlast the stop. The survey remembers its marks in `sequences`. */
 static void mark_stopping_stray(struct survey *s, const char *id, const char *text)
 {
@@ -368,16 +359,116 @@ static int on_stray_patience_ended(sd_event_source *, uint64_t, void *context)
     return 0;
 }
 
-/* A later stop of the same unit may have replaced a mark. */
-static void on_strays_stopped(struct survey *s)
+/* A later stop of the same unit replaces the mark, and then follows the unit itself. */
+static bool is_mark_replaced(const struct survey *s, const char *id)
+{
+    const json_t *mark = json_object_get(s->sequences, id);
+    return mark && json_object_get(s->service->survey_cache.stopping, id) != mark;
+}
+
+static bool is_stopping_anywhere(const struct survey *s, const char *id)
+{
+    const char *node;
+    const json_t *of_node;
+    json_object_foreach (s->strays, node, of_node) {
+        const json_t *stray = json_object_get(of_node, id);
+        if (stray && !json_object_get(stray, "stays"))
+            return true;
+    }
+    return false;
+}
+
+static void remove_ended_marks(struct survey *s)
 {
     const char *id;
     const json_t *mark;
-    release_waiting_request(s);
-    json_t *all = s->service->survey_cache.stopping;
     json_object_foreach (s->sequences, id, mark)
-        if (json_object_get(all, id) == mark)
-            json_object_del(all, id);
+        if (!is_mark_replaced(s, id) && !is_stopping_anywhere(s, id))
+            json_object_del(s->service->survey_cache.stopping, id);
+}
+
+static void on_strays_stopped(struct survey *s)
+{
+    release_waiting_request(s);
+    json_object_clear(s->strays);
+    remove_ended_marks(s);
+}
+
+enum stop_state { STOP_IS_DONE, STOP_HAS_FAILED, STOP_IS_UNDER_WAY }; /* the highest one counts */
+
+static enum stop_state find_stop_state(const json_t *answer, const json_t *names)
+{
+    enum stop_state state = STOP_IS_DONE;
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        const json_t *unit = json_array_get(json_object_get(answer, name), 0);
+        if (json_integer_value(json_object_get(unit, "Job")) != 0)
+            return STOP_IS_UNDER_WAY;
+        if (!unit_is_down(unit))
+            state = STOP_HAS_FAILED;
+    }
+    return state;
+}
+
+/* The survey keeps a node's strays until they have stopped. */
+static void note_stopped_strays(struct survey *s, const struct survey_answer *a)
+{
+    json_t *known = json_object_get(s->service->survey_cache.strays, a->node);
+    json_t *of_node = json_object_get(s->strays, a->node), *stray;
+    json_auto_t *answer = NULL;
+    const char *id;
+    void *next;
+    if (!a->code)
+        survey_note_result(s, json_text_parse(a->data, a->size, NULL, &answer));
+    json_object_foreach_safe (of_node, next, id, stray) {
+        json_auto_t *names = list_units_to_stop(stray);
+        const enum stop_state state = names ? find_stop_state(answer, names) : STOP_HAS_FAILED;
+        if (state == STOP_HAS_FAILED) {
+            survey_note_result(s, json_object_set_new(stray, "stays", json_true()));
+        } else if (state == STOP_IS_DONE) {
+            json_object_del(known, id);
+            json_object_del(of_node, id);
+        }
+    }
+}
+
+static void ask_node_about_strays(struct survey *s, const char *node, uint32_t question);
+
+/* ERROR_IO_PENDING means that systemd is slow to answer. */
+static void on_unit_jobs_read(struct survey *s, const struct survey_answer *a)
+{
+    if (a->code != ERR_IO_PENDING)
+        note_stopped_strays(s, a);
+    ask_node_about_strays(s, a->node, READ_UNIT_JOBS);
+}
+
+/* A unit gets one stop: after that, another unit may start it for a good reason. */
+static void on_unit_stops_begun(struct survey *s, const struct survey_answer *a)
+{
+    if (a->code && a->code != ERR_IO_PENDING)
+        note_stopped_strays(s, a);
+    ask_node_about_strays(s, a->node, a->code == ERR_IO_PENDING ? STOP_UNITS : READ_UNIT_JOBS);
+}
+
+static void ask_node_about_strays(struct survey *s, const char *node, uint32_t question)
+{
+    json_auto_t *names = json_array();
+    json_t *of_node = json_object_get(s->strays, node), *stray;
+    const char *id;
+    void *next;
+    json_object_foreach_safe (of_node, next, id, stray) {
+        const struct resource *r =
+            find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
+        json_auto_t *own = list_units_to_stop(stray);
+        if (!r || r->want_online || is_mark_replaced(s, id))
+            json_object_del(of_node, id);
+        else if (!json_object_get(stray, "stays"))
+            survey_note_result(s, json_array_extend(names, own));
+    }
+    remove_ended_marks(s);
+    if (json_array_size(names) > 0 && !survey_error(s))
+        ask_with_units(s, node, question, names,
+                       question == STOP_UNITS ? on_unit_stops_begun : on_unit_jobs_read);
 }
 
 static void warn_of_needed_stray(const struct stray_stop *stop, const json_t *stray)
@@ -391,32 +482,21 @@ static void warn_of_needed_stray(const struct stray_stop *stop, const json_t *st
 
 static void ask_node_to_stop_strays(struct survey *s, const char *node, json_t *of_node)
 {
-    json_auto_t *names = json_array();
     const char *id;
-    json_t *stray;
+    const json_t *stray;
     void *next;
     json_object_foreach_safe (of_node, next, id, stray) {
         const struct resource *r =
             find_unchanged_resource(survey_model(s), id, json_object_get(stray, "sequence"));
-        if (!r || r->want_online) {
-            json_object_del(of_node, id);
-            continue;
-        }
         if (json_object_get(stray, "needed_by")) {
             warn_of_needed_stray(s->context, stray);
             json_object_del(of_node, id);
-            continue;
+        } else if (r && !r->want_online) {
+            log_info("stopping_stray_unit resource=%s node=%s unit=%s", log_quote(r->o.name),
+                     log_quote(node), log_quote(name_first_unit(stray)));
         }
-        json_auto_t *own = list_units_to_stop(stray);
-        survey_note_result(s, json_array_extend(names, own));
-        if (json_object_get(stray, "is_logged"))
-            continue;
-        survey_note_result(s, json_object_set_new(stray, "is_logged", json_true()));
-        log_info("stopping_stray_unit resource=%s node=%s unit=%s", log_quote(r->o.name),
-                 log_quote(node), log_quote(name_first_unit(stray)));
     }
-    if (json_array_size(names) > 0)
-        ask_with_units(s, node, STOP_UNITS, names, on_units_stopped);
+    ask_node_about_strays(s, node, STOP_UNITS);
 }
 
 static void on_strays_found(struct survey *found)
@@ -433,11 +513,9 @@ static void on_strays_found(struct survey *found)
     }
     s->request = NULL; /* it may outlast the request, and would use up the client's quota */
     stop->survey = s;
-    survey_note_result(
-        s, sd_event_add_time_relative(s->service->loop, &stop->patience, CLOCK_MONOTONIC,
-                                      stop->turn == STRAYS_BEFORE_COMMAND ? EARLY_PATIENCE_USEC
-                                                                          : LATE_PATIENCE_USEC,
-                                      0, on_stray_patience_ended, stop));
+    survey_note_result(s, sd_event_add_time_relative(s->service->loop, &stop->patience,
+                                                     CLOCK_MONOTONIC, PATIENCE_USEC, 0,
+                                                     on_stray_patience_ended, stop));
     s->sequences = json_object();
     s->strays = json_incref(found->strays);
     json_object_foreach (s->strays, node, of_node)
@@ -449,19 +527,6 @@ static void on_strays_found(struct survey *found)
 static bool is_stopped_again(const struct resource *r)
 {
     return r->o.state == RESOURCE_OFFLINE && !r->want_online && may_stray_on(r, NULL);
-}
-
-/* Returns 1 if the stop of its group would stop one of the resource's direct or indirect providers,
- * 0 or -ENOMEM. */
-static int has_running_provider(const struct resource *r)
-{
-    _cleanup_(list_fini) struct pointer_list providers = {};
-    if (dependency_closure(r, PROVIDERS, &providers) < 0)
-        return -ENOMEM;
-    for (size_t i = 0; i < providers.count; i++)
-        if (((const struct object *)providers.items[i])->state != RESOURCE_OFFLINE)
-            return 1;
-    return 0;
 }
 
 int stray_units_prepare_stop(struct request *r, const struct model_command *in,
@@ -485,12 +550,8 @@ int stray_units_prepare_stop(struct request *r, const struct model_command *in,
             stop = request_alloc(r, sizeof(*stop) + all->count * sizeof(*stop->resources));
             if (!stop)
                 return -ENOMEM;
-            *stop = (struct stray_stop){.request = r, .turn = STRAYS_OF_BOTH_TURNS};
+            *stop = (struct stray_stop){.request = r};
         }
-        const int is_early = g ? has_running_provider(each) : 0;
-        if (is_early < 0)
-            return is_early;
-        stop->resources[stop->count].turn = is_early ? STRAYS_BEFORE_COMMAND : STRAYS_AFTER_COMMAND;
         stop->resources[stop->count].id = request_text(r, each->o.id);
         stop->resources[stop->count].sequence = each->o.state_sequence;
         if (!stop->resources[stop->count++].id)
@@ -500,15 +561,7 @@ int stray_units_prepare_stop(struct request *r, const struct model_command *in,
     return 0;
 }
 
-bool stray_units_have_turn(const struct stray_stop *stop, enum stray_turn turn)
-{
-    for (size_t i = 0; stop && i < stop->count; i++)
-        if (stop->resources[i].turn & turn)
-            return true;
-    return false;
-}
-
-void stray_units_stop(struct stray_stop *stop, enum stray_turn turn, stray_units_stopped *done)
+void stray_units_stop(struct stray_stop *stop, stray_units_stopped *done)
 {
     struct survey *s = survey_begin(stop->request, SURVEY_TIMEOUT_USEC, on_strays_found, stop);
     if (!s) {
@@ -516,7 +569,6 @@ void stray_units_stop(struct stray_stop *stop, enum stray_turn turn, stray_units
         return;
     }
     stop->done = done;
-    stop->turn = turn;
     s->request = NULL; /* no quota may keep a client from stopping something */
     ask_nodes_for_strays(s, stop);
     survey_unref(s);

@@ -20,20 +20,17 @@ int stray_units_append_conditions(json_t *list, const struct service *s);
 
 struct stray_stop;
 
-/* A stray unit stops before the command only if that would stop a resource that it depends on. */
-enum stray_turn { STRAYS_BEFORE_COMMAND = 1, STRAYS_AFTER_COMMAND = 2, STRAYS_OF_BOTH_TURNS = 3 };
-
 typedef void stray_units_stopped(struct request *r);
 
 /* Notes, before a command is submitted, the resources that it takes offline although they are
  * Offline already. *ret is in the call's arena, or NULL if there are none. Returns 0 or -ENOMEM. */
 int stray_units_prepare_stop(struct request *r, const struct model_command *in,
                              struct stray_stop **ret);
-bool stray_units_have_turn(const struct stray_stop *stop, enum stray_turn turn); /* accepts NULL */
-/* Stops their stray units of one turn, and the sockets, timers and paths that would start them
- * again. A unit that keeps running, or is slow to stop, becomes a warning. Calls done() once, now
- * or later. A slow stop stays in survey_cache.stopping until it ends. */
-void stray_units_stop(struct stray_stop *stop, enum stray_turn turn, stray_units_stopped *done);
+/* Stops their stray units, and the sockets, timers and paths that would start them again. Call it
+ * after the command, which must keep its place among other requests. A unit that keeps running, or
+ * is slow to stop, becomes a warning. Calls done() once, now or later. A slow stop stays in
+ * survey_cache.stopping until it ends. */
+void stray_units_stop(struct stray_stop *stop, stray_units_stopped *done);
 /* Adds those stops to the list of a dry run. Calls done() once, now or later, with a Win32 code. */
 void stray_units_foresee(struct request *r, const struct model_command *command,
                          struct effects *all, void (*done)(void *context, uint32_t code),

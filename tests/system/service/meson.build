@@ -6,7 +6,7 @@ foreach name : ['answers', 'disk_full', 'disks', 'follow', 'group_sets', 'life',
 endforeach
 
 test('service-machine', files('test_machine.py'), args: meson.project_build_root(),
-  depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 300)
+  depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 240)
 test('service-engine_order', files('test_engine_order.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 120)
 test('service-sandbox', files('test_sandbox.py'), args: meson.project_build_root(), suite: 'plain')
