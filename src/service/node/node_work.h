@@ -92,8 +92,8 @@ uint32_t read_unit_states(const struct node_question *q, struct buffer *answer);
 #define STOP_UNITS 17
 uint32_t stop_units(const struct node_question *q, struct buffer *answer);
 /* Asks for the "Job" and "ActiveState" of these units, in the form of DESCRIBE_UNITS. The answer
- * comes after a short pause, so that the asker can repeat the question at once. It can be
- * ERROR_IO_PENDING too. */
+ * comes after a short pause, so that the asker can repeat the question at once. While systemd
+ * cannot answer, as during a reexec, the answer lacks units or the result is ERROR_IO_PENDING. */
 #define READ_UNIT_JOBS 18
 uint32_t read_unit_jobs(const struct node_question *q, struct buffer *answer);
 

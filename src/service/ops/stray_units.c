@@ -148,7 +148,7 @@ static void add_stray_if_running(struct survey *s, const struct node *n, const s
         return;
     const json_t *known = find_known_stray(s, n->o.name, r->o.id);
     const char *needed_by = find_needing_unit(walk);
-    if (!needed_by)
+    if (!needed_by && !unit_is_down(json_array_get(walk, 0)))
         needed_by = find_wanted_part(survey_model(s), n, index, walk);
     char now[RFC3339_SIZE];
     rfc3339_format_ms(clock_now_ns(CLOCK_REALTIME), now);
@@ -402,7 +402,7 @@ static enum stop_state find_stop_state(const json_t *answer, const json_t *names
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         const json_t *unit = json_array_get(json_object_get(answer, name), 0);
-        if (json_integer_value(json_object_get(unit, "Job")) != 0)
+        if (!unit || json_integer_value(json_object_get(unit, "Job")) != 0)
             return STOP_IS_UNDER_WAY;
         if (!unit_is_down(unit))
             state = STOP_HAS_FAILED;
@@ -422,7 +422,8 @@ static void note_stopped_strays(struct survey *s, const struct survey_answer *a)
         survey_note_result(s, json_text_parse(a->data, a->size, NULL, &answer));
     json_object_foreach_safe (of_node, next, id, stray) {
         json_auto_t *names = list_units_to_stop(stray);
-        const enum stop_state state = names ? find_stop_state(answer, names) : STOP_HAS_FAILED;
+        const enum stop_state state =
+            answer && names ? find_stop_state(answer, names) : STOP_HAS_FAILED;
         if (state == STOP_HAS_FAILED) {
             survey_note_result(s, json_object_set_new(stray, "stays", json_true()));
         } else if (state == STOP_IS_DONE) {
