@@ -473,7 +473,8 @@ class LongCluster(Site):
         """A failed resource restarts as often as it may. Then its group moves to another node, or stays without it."""
         self.own_group("patient", "app", "Generic Application", "CommandLine=sleep 100003")
         self.clusport("node1", "resource", "create", "beside", "--group", "patient", "--type", "ocf:pacemaker:Dummy")
-        self.clusport("node1", "resource", "set", "app", "--common", "IsAlivePollInterval=1000")
+        # Pacemaker 3 can overlook a failure in the same second as the monitor's first success.
+        self.clusport("node1", "resource", "set", "app", "--common", "IsAlivePollInterval=2000")
         self.clusport("node1", "group", "online", "patient", "--wait")
 
         def kill():
@@ -629,6 +630,7 @@ class LongCluster(Site):
             lab("heal", check=True)
             self.assertEqual(json.loads(watcher.stdout.readline())["kind"], "port.quorum-regained")
             self.assertIs(self.status("node3")["stale"], False)
+        self.settle()  # A fencing that is still pending would hit the node once fencing works again.
 
     def test_many_resources(self):
         """They are made at once, by an administrator."""

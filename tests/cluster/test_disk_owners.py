@@ -149,9 +149,11 @@ class Owners(SharedDisks):
     def test_check_after_the_restarts_are_used_up(self):
         device = self.share_disk("worn")
         self.own_group("gworn", "worn", "Physical Disk", f"Device={device}", "Directory=/run/worn")
+        # Only the monitor reports a failure that moves the group.
+        self.clusport("node1", "resource", "set", "worn", "--common", "IsAlivePollInterval=2s")
         self.clusport("node1", "group", "online", "gworn", "--node", "node1", "--wait")
         for name, value in ("last-failure", int(time.time())), ("fail-count", 3):
-            self.inside("node1", "attrd_updater", "-n", f"{name}-worn#monitor_60000",
+            self.inside("node1", "attrd_updater", "-n", f"{name}-worn#monitor_2000",
                         "-U", str(value))
         self.settle()
         self.hold("node1", device, "os.O_RDWR | os.O_EXCL", "umount /run/worn")

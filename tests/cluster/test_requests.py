@@ -51,9 +51,13 @@ class Requests(Nodes):
                 target = self.others(self.place("vm"))[0]
                 self.clusport("node1", "group", "move", "vm", target, "--wait")
             self.assertIn("migrate_from", calls.read_text().split())
+            # A stopped resource has no stickiness, and Pacemaker may decide anew between the stop and the start.
+            self.configure("constraints", f'<rsc_location id="vm-returns" rsc="vm" node="{target}" score="100"/>')
             self.settle()
             self.clusport("node1", "resource", "fail", "vm")
             self.assertEqual(self.place("vm"), target)
+            self.inside("node1", "cibadmin", "--delete", "--xml-text", '<rsc_location id="vm-returns"/>')
+            self.settle()
             calls.write_text("")
             self.clusport("node1", "resource", "cleanup", "vm", "--safe")
             self.assertEqual(self.place("vm"), target)
