@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """The API's contract where Pacemaker makes it hard to keep: test_contract.py BUILD [TEST...].
 
-Pacemaker may begin late or never, chooses nodes, and fails over. test_engines.py has the rest."""
+Pacemaker may begin late or never, chooses nodes, and fails over. cluster-engines has the rest."""
 
 import json
 import os

@@ -13,10 +13,12 @@ import struct
 import sys
 import tempfile
 import unittest.mock
-from ctypes import byref, c_uint64, c_void_p
+from ctypes import (POINTER, Structure, byref, c_char_p, c_uint32, c_uint64, c_void_p, c_wchar_p,
+                    sizeof)
 
 import installer
 from callers import DONE, Refused, property_list
+from clusport._api import Change, Parameters
 from differences import ROWS, find_row
 from files import read
 from gated import AGENT, Gate, install_agent
@@ -28,11 +30,22 @@ from twins import CONTROLS, Twin, Twins
 
 SET_COMMON, SET_PRIVATE, SET_MAINTENANCE = 0x40005e, 0x400086, 0x4001e6
 KEY_ALL_ACCESS, REG_DWORD = 0xf003f, 4
+TYPE_GROUP, TYPE_RESOURCE = 2, 3
+CHANGE_ONLINE, CHANGE_OFFLINE, CHANGE_DELETE = 14, 15, 18
+NOT_FOUND, CANCELLED, RESOURCE_NOT_FOUND = 1168, 1223, 5007
+DRY_RUN, SAFE, AS_COMMON, ONLY_DECLARED = 1, 2, 1, 2
 # The embedded engine gets a machine of its own, like that of a node.
 MACHINE = ["unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
            "sh", "-ec", """mount -t tmpfs run /run; mkdir /run/resource-agents
            ip link add eth0 type veth peer name switch; ip address add 10.0.0.1/24 dev eth0
            for link in lo switch eth0; do ip link set $link up; done; "$@" & wait""", "-"]
+
+
+class NewObject(Structure):
+    _fields_ = [("name", c_wchar_p), ("group", c_wchar_p), ("type", c_wchar_p),
+                ("common", c_char_p), ("common_size", c_uint32),
+                ("private", c_char_p), ("private_size", c_uint32), ("dependencies", c_wchar_p),
+                ("owners", POINTER(c_wchar_p)), ("owner_count", c_uint32)]
 
 
 def number_list(name, value):
@@ -43,11 +56,11 @@ def number_list(name, value):
 
 
 def changing_functions():
-    """Returns the library's functions, except those whose names say that they only read, wait, or serve a port."""
+    """Returns the library's functions, except those whose names say that they only read, wait, or serve a listener."""
     table = read(f"{SOURCE}/src/lib/functions.def")
     names = re.findall(r"^(?!NOT_BUILT)[A-Z_]+\((?!windows|notification)\w+, (\w+)", table, re.M)
     reading = ("Get|Open|Enum|Query|Read|Notif|Port|Describe|Preview|Check|Find|Sync|Version|"
-               "Reason|Wait|Acknowledge|^CanResource|^Close|CloseKey")
+               "Reason|Wait|Acknowledge|FinishState|Listener|^CanResource|^Close|CloseKey")
     return {name for name in names if not re.search(reading, name)}
 
 
@@ -194,6 +207,43 @@ class Engines(Nodes):
         call("DeleteClusterResource", upper)
         call("OnlineClusterResource", upper)
         call("DestroyClusterGroup", group)
+
+    def play_whole_requests(self):
+        """These functions do in one call what takes several of Windows."""
+        def expect(code, *arguments):
+            self.call(*arguments)
+            self.assertIn(self.twins.code, DONE if code is None else [code], self.twins.reason)
+
+        def create(code, *objects):
+            expect(code, "ClusportCreateObjects", self.cluster,
+                   (NewObject * len(objects))(*objects), len(objects))
+
+        def request(code, handle, kind, flags=0):
+            expect(code, "ClusportRequest", handle, byref(Change(sizeof(Change), kind)), flags, None)
+
+        def set_by_name(code, kind, name, flags, *value):
+            expect(code, "ClusportSetProperties", self.cluster, kind, name, flags,
+                   *property_list(*value))
+
+        front = NewObject("front", "whole", AGENT, dependencies="[back]")
+        create(RESOURCE_NOT_FOUND, NewObject("whole"), front)
+        create(None, NewObject("whole"), front,
+               NewObject("back", "whole", AGENT, None, 0, *property_list("fake", "a")))
+        group = self.twins.open("Group", "whole")
+        self.call("MoveClusterGroup", group, self.node)
+        set_by_name(None, TYPE_GROUP, b"whole", AS_COMMON, "Description", "at once")
+        set_by_name(None, TYPE_RESOURCE, b"front", AS_COMMON, "RestartThreshold", "5")
+        set_by_name(None, TYPE_RESOURCE, b"front", ONLY_DECLARED, "fake", "b")
+        set_by_name(NOT_FOUND, TYPE_RESOURCE, b"front", ONLY_DECLARED, "fakee", "b")
+        change = byref(Parameters(b"back", *property_list("fake", "c")))
+        for flags in DRY_RUN, 0:
+            expect(None, "ClusportReconfigureEx", self.cluster, change, 1, flags, None)
+        for flags in DRY_RUN, SAFE:
+            request(None, group, CHANGE_ONLINE, flags)
+        back = self.twins.open("Resource", "back")
+        request(CANCELLED, back, CHANGE_OFFLINE, SAFE)
+        request(None, back, CHANGE_OFFLINE)
+        request(None, group, CHANGE_DELETE)
 
     def play_failures(self):
         call = self.call

@@ -3,7 +3,7 @@
 """A program that only listens knows what the cluster does: test_listening.py BUILD [TEST...].
 
 After each step the caches of listener.py are compared with a fresh enumeration and with crm_mon.
-test_engines.py does the same after each call of the API, on both engines."""
+cluster-engines does the same after each call of the API, on both engines."""
 
 import os
 import shutil
