@@ -142,7 +142,7 @@ class Packages(CliTest):
         webhook.start()
         write("/etc/default/clusport-notify", f"WEBHOOK={webhook.url}\n")
         shell("systemctl start clusport-notify@webhook")
-        notifier = shell("pgrep -of 'bin/[c]lusport-notify webhook'")
+        notifier = shell("until pgrep -of 'bin/[c]lusport-notify webhook'; do :; done")
 
         install(NEW)
         self.assertNotEqual(shell("systemctl show --property=MainPID --value clusportd"), service, "not restarted")
