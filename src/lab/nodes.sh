@@ -142,13 +142,19 @@ is_online_in_pacemaker() { # node
         grep -q "<node name=\"$(name_in_cluster "$1")\" .*online=\"true\".* pending=\"false\"" <<<"$state"
 }
 
+# A node that has started again before it hears of its own fencing stays on, but Pacemaker then ends itself and Corosync.
+# That leaves only clusportd, which a boot starts last.
+needs_boot() { # node
+    is_off "$lab/$1" || (in_node "$1" sh -c 'pgrep -x clusportd && ! pgrep -x "corosync|pacemakerd"') >/dev/null 2>&1
+}
+
 # The node and its clusportd see it as a member of a cluster with quorum and a DC. If the others fence it only now for its last failure,
 # it is started again. So are the nodes that start with it, because it may need their votes.
 is_member() { # node [companion...]
     local member each
     member=$(name_in_cluster "$1")
     for each; do
-        if is_off "$lab/$each"; then boot "$each"; fi
+        if needs_boot "$each"; then boot "$each"; fi
     done
     is_online_in_pacemaker "$1" &&
         ( (in_node "$1" clusport wait --for state=up node "$member" --timeout 5s) ||

@@ -561,6 +561,16 @@ class LongCluster(Site):
         print(f"changes meanwhile: {made}", flush=True)
         self.assertTrue(all(made.values()))
 
+    def test_lab_starts_a_node_again_whose_cluster_has_ended_itself(self):
+        """Pacemaker does that if the node hears of its own fencing."""
+        write_script(f"{FOLDER}/on-start", 'rm "$0"; pkill -KILL -x "corosync|pacemakerd"')
+        lab("kill", "node3", check=True)
+        self.wait(["node1"], "state=down", "node", "node3")
+        self.settle()
+        lab("start", "node3", check=True)
+        self.assertFalse(os.path.exists(f"{FOLDER}/on-start"))
+        self.wait(NODES, "state=up", "node", "node3")
+
     def test_fencing_that_ends_late_proves_nothing(self):
         """The node is back when the device says that it is off."""
         adapter = Adapter(self, "node1")
