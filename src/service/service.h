@@ -16,7 +16,7 @@
 /* See ops/survey_cache.c. */
 struct survey_cache {
     struct json_t *conditions; /* an array, or NULL */
-    struct json_t *strays;     /* see ops/stray_units.c; may be NULL */
+    struct json_t *strays;     /* see ops/stray_units.h; may be NULL */
     struct json_t *stopping;   /* {RESOURCE: text} for the strays that stop slowly; may be NULL */
     int64_t expires_ms;        /* CLOCK_MONOTONIC */
 };

@@ -11,7 +11,7 @@
 #include "model/forecast.h"
 #include "service/guard/disk_guard.h"
 #include "service/guard/prediction.h"
-#include "service/ops/stray_units.h"
+#include "service/ops/stray_stop.h"
 
 #define PATIENCE_USEC 5000000 /* for a prediction or a drain, if they can do without an answer */
 #define PATIENCE_ACCURACY_USEC 10000

@@ -2,7 +2,6 @@
 #ifndef SERVICE_OPS_STRAY_UNITS_H
 #define SERVICE_OPS_STRAY_UNITS_H
 
-#include "change/effects.h"
 #include "service/ops/survey.h"
 
 /* A unit is stray if it runs on a node where its resource does not, as after a client has connected
@@ -18,22 +17,27 @@ void survey_report_strays(struct survey *s);
  * a negative number if out of memory. */
 int stray_units_append_conditions(json_t *list, const struct service *s);
 
-struct stray_stop;
+/* ---- for stray_stop.c ---- */
 
-typedef void stray_units_stopped(struct request *r);
+/* The strays are a JSON object {NODE: {RESOURCE: stray}}, by the node's name and the resource's id.
+ * A stray has the "sequence" of the resource's state, the "time" when it was first found, and the
+ * names of the running "units" and "triggers". It has "needed_by" if systemd would stop that other
+ * unit along with them, and "stays" if its node could not stop it. */
 
-/* Notes, before a command is submitted, the resources that it takes offline although they are
- * Offline already. *ret is in the call's arena, or NULL if there are none. Returns 0 or -ENOMEM. */
-int stray_units_prepare_stop(struct request *r, const struct model_command *in,
-                             struct stray_stop **ret);
-/* Stops their stray units, and the sockets, timers and paths that would start them again. Call it
- * after the command, which must keep its place among other requests. A unit that keeps running, or
- * is slow to stop, becomes a warning. Calls done() once, now or later. A slow stop stays in
- * survey_cache.stopping until it ends. */
-void stray_units_stop(struct stray_stop *stop, stray_units_stopped *done);
-/* Adds those stops to the list of a dry run. Calls done() once, now or later, with a Win32 code. */
-void stray_units_foresee(struct request *r, const struct model_command *command,
-                         struct effects *all, void (*done)(void *context, uint32_t code),
-                         void *context);
+typedef bool stray_choice(const struct resource *r, const void *context);
+/* Works like survey_ask_for_strays(), for the chosen resources. `is_chosen` may be NULL for all. */
+void survey_ask_for_chosen_strays(struct survey *s, stray_choice *is_chosen, const void *context);
+/* Asks a node a question whose input is a JSON array of unit names. */
+void survey_ask_about_units(struct survey *s, const char *node, uint32_t question,
+                            const json_t *names, survey_answered *answered);
+/* Returns whether the resource's unit should not run on the node, or on any node if `n` is NULL. A
+ * resource that is pending or has failed may be anywhere. */
+bool resource_may_stray_on(const struct resource *r, const struct node *n);
+/* Returns NULL after a change of state, which may have started or stopped the unit. */
+const struct resource *stray_find_resource(const struct model *m, const char *id,
+                                           const json_t *sequence);
+/* Returns a new array with the names of the triggers and then the units, or NULL. */
+json_t *stray_list_units_to_stop(const json_t *stray);
+const char *stray_name_first_unit(const json_t *stray);
 
 #endif

@@ -41,7 +41,7 @@ struct survey {
     json_t *disks;        /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
     json_t *mounts;       /* the same for LIST_MOUNTS */
     json_t *unread_types; /* its keys are the definitions for which timeouts.c awaits an answer */
-    /* These belong to stray_units.c. */
+    /* These belong to stray_units.c and stray_stop.c. */
     json_t *strays;
     json_t *sequences; /* {RESOURCE: the sequence of its state when the nodes were asked} */
     /* These belong to survey_files.c. */
