@@ -357,6 +357,7 @@ class Page(unittest.TestCase):
         for verb in "online", "offline", "online":
             done("group", verb, "web", "--wait")
         self.browser.run("location.hash = 'range=month'; followAddress()")
+        until(lambda: self.browser.run("record.hasIncidents"), "the month's incidents")  # until then the marks are the day's
         self.browser.wait_for("(mark => mark && !mark.focus())(document.querySelector('#group-list .mark.planned'))")
         done("resource", "fail", "app")
         self.browser.wait_for("!document.querySelector('#group-list .mark.planned')")
@@ -694,9 +695,9 @@ class Cluster(ClusterInBrowser):
         self.browser.run(f"now = () => Date.now() + {10 * MINUTE_MS}; showAll()")
         self.wait_for_look("web", 5, "offline")
         self.browser.press("/", 191)
-        self.browser.call("Input.insertText", text="WEB-R")
+        self.browser.call("Input.insertText", text="WEB")
         self.browser.wait_for("$('group-list').children.length === 1 && $('node-list').children.length === 0")
-        self.browser.wait_for_text("incident-list", "offline")  # the page asks for the resource's incidents
+        self.assertIn("offline", self.browser.text("incident-list"))
         for _ in range(5):  # the four ranges come first
             self.browser.press("Tab", 9)
         self.browser.run(f"now = () => Date.now() + {20 * MINUTE_MS}; showAll()")  # the focus survives a new bar
@@ -704,7 +705,7 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for_text("incident-title", "web: offline")
         self.browser.press("Escape", 27)
         self.browser.wait_for("!$('incident').open")
-        until(lambda: self.browser.run("location.hash === '#range=hour&search=WEB-R' && document.activeElement.matches('.mark')"))
+        until(lambda: self.browser.run("location.hash === '#range=hour&search=WEB' && document.activeElement.matches('.mark')"))
 
     def test_risks_maintenance_and_quorum(self):
         self.start(groups=[group("web")], resources=[resource("page", "web")])
